@@ -144,15 +144,20 @@ func (c *caster) text(dst []byte, s string, to *sqltype.Tree) []byte {
 		}
 		c.stack = c.stack[:base]
 	}
-	if to.IsList() && strings.HasPrefix(s, "{") {
-		s = arrayJSON(s, to)
-	} else if !jsontext.Valid(s) {
-		s = looseJSON(s)
-	}
-	if s != "null" && !jsontext.BeginsNested(s) {
+	if s = spelledAsJSON(s, to); s != "null" && !jsontext.BeginsNested(s) {
 		return c.lose(dst)
 	}
 	return c.value(dst, s, sqltype.AnyTree, to)
+}
+
+// spelledAsJSON returns the JSON for a text in any spelling of a nested type.
+func spelledAsJSON(s string, to *sqltype.Tree) string {
+	if to.IsList() && strings.HasPrefix(s, "{") {
+		return arrayJSON(s, to)
+	} else if !jsontext.Valid(s) {
+		return looseJSON(s)
+	}
+	return s
 }
 
 // value appends the JSON value s in the type to.

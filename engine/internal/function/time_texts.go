@@ -16,10 +16,10 @@ import (
 // all parts that are times. A string that is no time stays as it is.
 var (
 	// WriteTimes returns times in ISO form, and an instant as a local time with its offset.
-	WriteTimes = ofTimeTexts("WRITTEN TIME", (*TimeTexts).write)
+	WriteTimes = ofTimeTexts("WRITTEN TIME", (*TimeTexts).write, false)
 	// ReadTimes returns texts as values of the type. An instant without an offset is a local time in
 	// the zone, and the other types ignore an offset. It reports the rows that lose something.
-	ReadTimes = ofTimeTexts("READ TIME", (*TimeTexts).read)
+	ReadTimes = ofTimeTexts("READ TIME", (*TimeTexts).read, true)
 )
 
 // TimeStyle has the options of WriteTimes and ReadTimes. Plans have their numbers.
@@ -55,7 +55,7 @@ func NewTimeTexts(zone string, style TimeStyle) (*TimeTexts, error) {
 // nothing and returns false.
 type convertTime func(c *TimeTexts, dst []byte, s string, k *sqltype.Kind) (_ []byte, changed bool)
 
-func ofTimeTexts(name string, convert convertTime) *Func {
+func ofTimeTexts(name string, convert convertTime, readsSpellings bool) *Func {
 	prepare := func(t sqltype.Type) Kernel {
 		var c *TimeTexts
 		tree := sqltype.NewTree(t)
@@ -70,6 +70,8 @@ func ofTimeTexts(name string, convert convertTime) *Func {
 				c.dropped = false
 				if t.IsNested() && jsontext.Valid(texts[i]) {
 					dst = c.appendParts(dst, texts[i], tree, convert)
+				} else if t.IsNested() && readsSpellings {
+					dst = c.appendSpelled(dst, texts[i], tree)
 				} else if text, changed := convert(c, dst, texts[i], &t.Kind); changed {
 					dst = text
 				} else {
@@ -232,14 +234,28 @@ func (c *TimeTexts) AppendRead(dst []byte, s string, k *sqltype.Kind) (_ []byte,
 	return dst, c.dropped
 }
 
-// ReadParts is Read for the JSON text of a nested value.
+// ReadParts is Read for the text of a nested value.
 func (c *TimeTexts) ReadParts(s string, t *sqltype.Tree) (_ string, dropped bool) {
-	if !jsontext.Valid(s) {
-		return s, false
-	}
 	c.dropped = false
-	text := c.appendParts(nil, s, t, (*TimeTexts).read)
+	var text []byte
+	if jsontext.Valid(s) {
+		text = c.appendParts(nil, s, t, (*TimeTexts).read)
+	} else {
+		text = c.appendSpelled(nil, s, t)
+	}
 	return string(text), c.dropped
+}
+
+// appendSpelled is appendParts for a text that is no JSON, such as {"2024-01-05 10:00"}. It becomes
+// JSON only if a time changes.
+func (c *TimeTexts) appendSpelled(dst []byte, s string, t *sqltype.Tree) []byte {
+	json := spelledAsJSON(strings.TrimSpace(s), t)
+	if jsontext.BeginsNested(json) && jsontext.Valid(json) {
+		if text := c.appendParts(dst, json, t, (*TimeTexts).read); string(text[len(dst):]) != json {
+			return text
+		}
+	}
+	return append(dst, s...)
 }
 
 func (c *TimeTexts) cutsNanos() bool { return c.style&(CutNanos|RoundNanos) != 0 }

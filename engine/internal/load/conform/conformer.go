@@ -144,7 +144,7 @@ func (c *Conformer) chunk(given sor.Chunk) ([]*column.Array, error) {
 		if !c.mayChange(col, &a) || !AddDict(&a, col, given.Dicts) {
 			continue
 		}
-		stored, err := c.column(col, &a, at(given.Spellings, col), at(given.Admitted, col) || c.IsConverted(col))
+		stored, err := c.column(col, &a, at(given.Spellings, col), at(given.Admitted, col))
 		if err != nil {
 			return nil, err
 		} else if stored != &a {
@@ -184,7 +184,12 @@ func (c *Conformer) mayChange(col int, a *column.Array) bool {
 func (c *Conformer) column(col int, a *column.Array, s readoptions.Spelling, isAdmitted bool) (_ *column.Array, err error) {
 	t, from := c.Type(col), sqltype.NewType(a.Type, c.from.At(col))
 	if t.Of.IsTime() && a.Type == t.Storage {
-		return c.dateColumn(col, a, s, isAdmitted)
+		return c.dateColumn(col, a, s, isAdmitted || c.IsConverted(col))
+	}
+	if t.Of == column.Time && c.crossesZone(col) {
+		if a, err = c.acrossZone(col, a); err != nil {
+			return nil, err
+		}
 	}
 	if t.Of == column.Amount && from.Of == column.NoKind && a.Type == column.String {
 		from.Kind = otherSeparator(a, s, t.Point)
@@ -209,7 +214,9 @@ func (c *Conformer) ruleOf(col int) *Rule {
 	if c.hasZone(col) && !c.hasTypedTimes(col) {
 		of.Zone = c.zone
 	}
-	return NewRule(of)
+	r := NewRule(of)
+	r.followsFile = c.IsConverted(col)
+	return r
 }
 
 // AddDict gives a column with codes its dictionary so far. It reports false if there is none, as
@@ -335,7 +342,7 @@ func (c *Conformer) Declare(declared []sqltype.Declaration, others ...*Conformer
 	return declared, nil
 }
 
-// Result is what the conformer of a part has found. See conformer for the fields.
+// Result is what the Conformer of a part has found. See there for the fields.
 type Result struct {
 	Losses           []loss.Loss
 	Shapes           map[int][]byte
@@ -344,7 +351,7 @@ type Result struct {
 	Admitted         []bool       `json:",omitempty"`
 }
 
-// Result returns what c has found, for add.
+// Result returns what c has found, for Add.
 func (c *Conformer) Result() *Result {
 	if c == nil {
 		return nil

@@ -1,13 +1,14 @@
 package conform
 
 import (
+	"slices"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/sor"
-	"slices"
 )
 
 // NewForFile returns the Conformer for the chunks of a file that is read with the options o. It is
@@ -85,16 +86,12 @@ func (c *Conformer) Restart() {
 }
 
 // SetConverted says that the values of a column come from a query, but that a Converter has read
-// them from a file, and has warned. Times and UUIDs then count as admitted. c may be nil.
+// them from a file, and has warned. c may be nil.
 func (c *Conformer) SetConverted(col int) {
-	if c == nil {
-		return
-	}
-	k := c.Kinds.At(col)
-	if isClock := k.Of == column.Time || k.Of == column.Interval; isClock || k.Of.IsTime() || k.Sub == sqltype.UUID {
+	if c != nil && TakesCasts(c.Kinds.At(col)) {
 		c.converted = append(c.converted, col)
 	}
 }
 
-// IsConverted reports whether SetConverted has admitted a column. c may be nil.
+// IsConverted reports whether SetConverted has named a column. c may be nil.
 func (c *Conformer) IsConverted(col int) bool { return c != nil && slices.Contains(c.converted, col) }

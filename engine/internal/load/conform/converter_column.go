@@ -1,11 +1,14 @@
 package conform
 
 import (
+	"cmp"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/types/sqltype"
+	"github.com/eau2db/eau2/internal/types/times"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -44,6 +47,8 @@ func (c *Converter) castsColumn() bool {
 		return true
 	case to.Sub == sqltype.Blob: // a file without types has the bytes as strings
 		return false
+	case c.hasParts() && c.crossesZone():
+		return true
 	case c.hasTexts():
 		return c.passes != nil || to.Seen().Of == column.Decimal
 	case to.IsOnly(column.String):
@@ -52,6 +57,13 @@ func (c *Converter) castsColumn() bool {
 		return !c.Into.Exists() && !c.keepsTexts() && !from.Is(to)
 	}
 	return c.checks() && (!from.Is(to.Seen()) || to.HasDomains())
+}
+
+// crossesZone reports whether nested local times may become instants, or the reverse.
+func (c *Converter) crossesZone() bool {
+	hasTimes := c.from.HasTimes() && c.to.HasTimes()
+	mayCross := (c.from.HasInstants() || c.to.HasInstants()) && !c.from.Is(c.to.Base())
+	return hasTimes && mayCross && !times.IsUTC(cmp.Or(c.Zone, "UTC"))
 }
 
 // CastVector returns the rows of v that need a cast, and its results.

@@ -53,7 +53,7 @@ func (c *Converter) ScreenFloats(rows []int, values []float64) []int {
 	case !rounds:
 		return rows
 	}
-	if rounds && !isShortDecimal(c.to) { // the rule warns of the digits that a FLOAT may have lost
+	if rounds && c.rule != nil { // it warns of the digits that a FLOAT may have lost
 		limit = min(limit, function.MaxUnits/10/power)
 	}
 	for row, x := range values {

@@ -1,6 +1,7 @@
 package conform
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -86,6 +87,8 @@ func (c *Converter) readByCast(text string, cast readoptions.Converted) readopti
 	switch {
 	case c.to.Sub == sqltype.Blob:
 		return settleBlob(text, cast)
+	case c.to.Of == column.Time && !cast.Misfit:
+		return c.settleTime(text, cast)
 	case c.isParsed(), !cast.Misfit && cast.Effect != readoptions.Shortened:
 		return cast
 	}
@@ -105,9 +108,9 @@ func (c *Converter) admit(results []readoptions.Converted, from sqltype.Type) []
 		c.values.Set(i, results[i].Value)
 	}
 	stored, verdicts, err := c.rule.Admit(&c.values, from)
-	if err != nil { // a value is too long
+	if err != nil { // such as a value that is too long
 		for i := range results {
-			results[i].Refusal = sqlstate.Of(err)
+			results[i].Refusal = cmp.Or(sqlstate.Of(err), sqlstate.InvalidTextRepresentation)
 		}
 		return results
 	}

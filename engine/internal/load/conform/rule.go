@@ -47,6 +47,8 @@ type Rule struct {
 	// isForFile says that the Rule refuses values itself, and that their instants must keep their
 	// meaning when the Conformer reads them in the zone.
 	isForFile bool
+	// followsFile says that the Rule of a file has reported the values that stay as they are.
+	followsFile bool
 
 	from   sqltype.Type // the type for which assign and cast were made
 	assign *eval.Evaluator
@@ -85,11 +87,11 @@ func (r *Rule) Admit(v *vector.Vec, from sqltype.Type) (_ *vector.Vec, _ []Verdi
 			return nil, nil, fmt.Errorf("column %s: %w", r.Name, err)
 		}
 	}
-	if v, err = r.admit(v); err != nil {
-		return nil, nil, fmt.Errorf("column %s: %w", r.Name, err)
+	if v, err = r.admit(v); err == nil && r.isForFile {
+		err = r.judge(v)
 	}
-	if r.isForFile {
-		r.judge(v)
+	if err != nil {
+		return nil, nil, fmt.Errorf("column %s: %w", r.Name, err)
 	}
 	return v, r.verdicts, nil
 }

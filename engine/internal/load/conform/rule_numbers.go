@@ -26,6 +26,8 @@ func (r *Rule) noteDecimals(stored *vector.Vec) {
 			r.note(row, Rounded)
 		case isWide && hasManyDigits(x):
 			r.note(row, MayBeRounded).Value = column.FloatValue(x)
+		case r.isForFile && hasManyDigits(x): // for other rows, assign counts the loss
+			r.note(row, BeyondType)
 		}
 	}
 }

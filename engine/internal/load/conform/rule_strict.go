@@ -17,9 +17,9 @@ type strictCheck struct {
 }
 
 // judge marks the values that the table refuses, or about which an option decides.
-func (r *Rule) judge(stored *vector.Vec) {
+func (r *Rule) judge(stored *vector.Vec) (err error) {
 	if r.IsStrict && !r.Widens {
-		r.noteRefused(stored)
+		err = r.noteRefused(stored)
 	}
 	for i := 0; i < len(r.verdicts) && r.HasPolicy; i++ {
 		v := &r.verdicts[i]
@@ -27,11 +27,11 @@ func (r *Rule) judge(stored *vector.Vec) {
 			v.Refusal, v.IsMismatch = "", true
 		}
 	}
+	return err
 }
 
-// noteRefused sets the Refusal of the rows that a strict table refuses. An error is left to the
-// commit.
-func (r *Rule) noteRefused(stored *vector.Vec) {
+// noteRefused sets the Refusal of the rows that a strict table refuses.
+func (r *Rule) noteRefused(stored *vector.Vec) error {
 	if r.check == nil {
 		misfit, code := plan.Misfit(plan.NewColumn(0, "x", r.Type), r.Type)
 		r.check = &strictCheck{code: code}
@@ -41,7 +41,7 @@ func (r *Rule) noteRefused(stored *vector.Vec) {
 	}
 	suspects := r.suspects(stored)
 	if r.check.misfit == nil || len(suspects) == 0 {
-		return
+		return nil
 	}
 	var some vector.Vec
 	some.Gather(stored, suspects)
@@ -51,6 +51,7 @@ func (r *Rule) noteRefused(stored *vector.Vec) {
 			r.verdictOf(int(suspects[i])).Refusal = r.check.code
 		}
 	}
+	return err
 }
 
 // suspects returns the rows that may be outside of the column's type.

@@ -59,7 +59,7 @@ func (r *Rule) keepsTime(s string, order times.Order) bool {
 	}
 	var why Reason
 	r.text, why = r.appendParsedTime(r.text[:0], s, order, t, true)
-	return why == Kept
+	return why == Kept && (r.base.Of != column.Date || t.IsMidnight()) // an offset may change the day
 }
 
 // keepsTimesLike reports whether keepsTime holds for all valid times in the ISO form of a text, if

@@ -61,14 +61,20 @@ func (r *Rule) count(to *loss.Tally, verdicts []Verdict) {
 				least = &verdicts[n]
 			}
 		}
-		// The statistics of the chunks show invalid dates, also in a new table.
-		if least.Reason != Unreadable || !r.base.Of.IsTime() {
+		if !r.isReported(least.Reason) {
 			l := r.lossOf(least)
 			l.Rows = int64(n)
 			to.Sum(l)
 		}
 		verdicts = verdicts[n:]
 	}
+}
+
+// isReported reports whether others warn of the values with a Reason. The statistics of the chunks
+// show invalid dates, also in a new table.
+func (r *Rule) isReported(why Reason) bool {
+	stays := why == Unreadable || why == BeyondType || why == MayBeRounded
+	return stays && r.followsFile || why == Unreadable && r.base.Of.IsTime()
 }
 
 // lossOf returns the words of the warning for a row without a place in a file.

@@ -1,6 +1,8 @@
 package sqltest
 
 import (
+	"path/filepath"
+	"strings"
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
@@ -64,6 +66,74 @@ func TestATextWithNanosecondsFindsItsRow(t *testing.T) {
 			if rows := RowsOf(t, e, find, text); len(rows) != 1 || rows[0][0].Int != int64(id) {
 				t.Errorf("%s: %s finds %v", dialect, text, rows)
 			}
+		}
+	}
+}
+
+func TestADateOfAFileIsTheDayThatIsWritten(t *testing.T) {
+	days := WriteFile(t, "days.csv", "day\n2024-01-05\n2024-01-05T00:00:00+08:00\n")
+	for _, dialect := range []string{"duckdb", "postgres"} {
+		Expect(t, OpenEngine(t, Options{Dialect: dialect}), `
+			CREATE TABLE t (day DATE)
+			COPY t FROM '`+days+`'
+			INSERT INTO t SELECT * FROM '`+days+`'
+			SELECT COUNT(*) FROM t WHERE day = DATE '2024-01-05' => 4`)
+	}
+}
+
+func TestAValueOfAFileGetsOneWarning(t *testing.T) {
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e, "SET strict = false")
+	for _, c := range []struct{ typ, usual, odd string }{
+		{"UBIGINT", "1", "-1"},
+		{"FLOAT", "0.5", "1e39"},
+		{"JSON", "{}", "abc"},
+		{"TIME", "10:00:00", "2024-03-04"},
+		{"TIME", "10:00:00", "noon"},
+		{"UUID", "a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11", "a0ee"},
+	} {
+		file := WriteFile(t, "odd.csv", "id,x\n1,"+c.usual+"\n2,"+c.odd+"\n")
+		RunAll(t, e, "CREATE OR REPLACE TABLE t (id INT, x "+c.typ+")")
+		for _, statement := range []string{"COPY t", "INSERT INTO t"} {
+			got := warningsOfLoad(t, e, statement+" FROM '"+file+"'")
+			if !strings.Contains(got, "odd.csv:3: column x") || strings.Contains(got, "\n") {
+				t.Errorf("%s: %s in %s: %q", statement, c.odd, c.typ, got)
+			}
+		}
+	}
+}
+
+func TestALoadWarnsOfADecimalWithMoreDigitsThanAFloat(t *testing.T) {
+	prices := WriteFile(t, "prices.csv", "price\n1.5\n12345678901234567\n")
+	Expect(t, OpenEngine(t, Options{}), `
+		CREATE TABLE t (price DECIMAL(10, 2))
+		COPY t FROM '`+prices+`' => warning: prices.csv:3: column price`)
+}
+
+func TestTheZoneAppliesToAllTimesOfParquet(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "times.parquet")
+	Expect(t, OpenEngine(t, Options{Dialect: "duckdb"}), `
+		SET TimeZone = 'Asia/Tokyo'
+		CREATE TABLE s (a TIMESTAMPTZ, b TIMESTAMP[], c TIMESTAMPTZ[])
+		INSERT INTO s VALUES ('2024-01-05 03:00:00', ['2024-01-05 03:00:00'], ['2024-01-05 03:00:00'])
+		COPY s TO '`+file+`'
+		CREATE TABLE t (a TIME, b TIMESTAMPTZ[], c TIMESTAMP[])
+		COPY t FROM '`+file+`' => warning: has dropped the day
+		SELECT hour(a), hour(b[1]), hour(c[1]) FROM t => 3 3 3`)
+}
+
+func TestTheZoneAppliesToEachSpellingOfAList(t *testing.T) {
+	for _, dialect := range []string{"duckdb", "postgres"} {
+		for _, text := range []string{`{"2024-01-08 10:00:00"}`, `[2024-01-08 10:00:00]`} {
+			e := OpenEngine(t, Options{Dialect: dialect})
+			file := WriteFile(t, "times.csv", "id;times\n4;"+text+"\n")
+			RunAll(t, e, "SET TimeZone = 'Asia/Tokyo'", "CREATE TABLE t (id INT, times TIMESTAMPTZ[])")
+			RowsOf(t, e, "INSERT INTO t VALUES (1, $1), (2, NULL)", text)
+			RowsOf(t, e, "UPDATE t SET times = $1 WHERE id = 2", text)
+			Expect(t, e, `
+				INSERT INTO t SELECT 3, x || '' FROM (VALUES ('`+text+`')) AS v (x)
+				COPY t FROM '`+file+`' (header true, delim ';', quote '')
+				SELECT hour(times[1]), COUNT(*) FROM t GROUP BY 1 => 10 4`)
 		}
 	}
 }
