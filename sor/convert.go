@@ -387,6 +387,10 @@ func (w *worker) typedAs(j int, t column.Type, text []byte, quoted bool) (column
 	if fit == misfits && quoted && w.rd.layout.Format == JSON && w.rd.schema.Typed[j] {
 		text, quoted = w.scanner.format.unescape(nil, text), false
 		v, fit = csvText{}.convert(text, false, t)
+		isZero := v.Valid && v.Type == column.Float && v.Float == 0
+		if isZero && w.seeksAltered(j) && isAltered(text, v) { // noteUnderflow leaves it to this
+			w.noteAltered(j, text)
+		}
 	}
 	if fit == misfits && t == column.Bool && w.digitsAreBools(j) {
 		return convert(text, quoted, column.Bool)

@@ -97,7 +97,8 @@ type caster struct {
 
 	scalars map[*sqltype.Tree]*childBuilder // memory for ofStrings
 
-	respell respell // nil, or the writer of the scalar parts
+	times   *TimeTexts // nil, or reads the texts of times in a zone
+	respell respell    // nil, or the writer of the scalar parts
 
 	rules   PartRules
 	ranges  map[*sqltype.Type][]decimal.Number // the least and the greatest value, or nil
@@ -162,6 +163,8 @@ func (c *caster) value(dst []byte, s string, from, to *sqltype.Tree) []byte {
 		return append(dst, "null"...)
 	case c.respell != nil && !to.IsNested():
 		return c.respell(dst, s, from, to)
+	case s[0] == '"' && from == sqltype.AnyTree && isUsualString(s, &to.Type):
+		return append(dst, s...)
 	case from.Type == to.Type && c.respell == nil, to.IsUnknown():
 		return append(dst, s...)
 	case to.IsAnyJSON():
@@ -213,6 +216,13 @@ func (c *caster) value(dst []byte, s string, from, to *sqltype.Tree) []byte {
 		dst = c.value(dst, part, of, to.Inner)
 	}
 	return append(dst, s[0]+2) // ] or }
+}
+
+// isUsualString reports whether the JSON string s is written as leaf writes it for a type.
+func isUsualString(s string, t *sqltype.Type) bool {
+	isText := t.Storage == column.String && t.Of == column.NoKind && t.Sub == sqltype.NoSubtype
+	isWhole := t.Shape == "" && t.Length == 0
+	return isText && isWhole && jsontext.IsPlain(s[1:len(s)-1])
 }
 
 // isUsualNumber reports whether s is a number of at least 1, written as leaf writes it for a type.

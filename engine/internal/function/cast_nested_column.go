@@ -21,19 +21,28 @@ type ColumnCast struct {
 type PartLosses struct {
 	IsLost    bool   // the value or a part has become NULL
 	IsRounded bool   // a part has been rounded or cut
+	IsDropped bool   // a time has lost an offset or digits: see TimeTexts.Read
 	Member    string // the first one that its struct lacks, or ""; it is a part of the text
 }
 
-// NewColumnCast returns the cast of texts or nested values to a list, a struct or a map.
-func NewColumnCast(from, to sqltype.Type) *ColumnCast {
-	return &ColumnCast{newCaster(NotedParts), sqltype.NewTree(from), sqltype.NewTree(to)}
+// NewColumnCast returns the cast of texts or nested values to a list, a struct or a map. It
+// reads the parts that become times with texts, unless that is nil.
+func NewColumnCast(from, to sqltype.Type, texts *TimeTexts) *ColumnCast {
+	c := &ColumnCast{newCaster(NotedParts), sqltype.NewTree(from), sqltype.NewTree(to)}
+	c.caster.times = texts
+	return c
 }
 
 // Append appends the JSON text of the result for s, which may be null.
 func (c *ColumnCast) Append(dst []byte, s string) ([]byte, PartLosses) {
-	c.caster.lost, c.caster.rounded, c.caster.leftOut = false, false, ""
-	dst = c.caster.whole(dst, s, c.from, c.to)
-	return dst, PartLosses{IsLost: c.caster.lost, IsRounded: c.caster.rounded, Member: c.caster.leftOut}
+	parts := c.caster
+	parts.lost, parts.rounded, parts.leftOut = false, false, ""
+	dst = parts.whole(dst, s, c.from, c.to)
+	lost := PartLosses{IsLost: parts.lost, IsRounded: parts.rounded, Member: parts.leftOut}
+	if parts.times != nil {
+		lost.IsDropped, parts.times.dropped = parts.times.dropped, false
+	}
+	return dst, lost
 }
 
 // isRoundedPart reports whether the JSON value stored has less than the text of which it was cast.
@@ -49,6 +58,8 @@ func isRoundedPart(given, stored string, from, to *sqltype.Type) bool {
 		x, isNumber := ParseFloat(given)
 		_, fits := sqltype.ToFloat32(x)
 		return isNumber && !fits
+	case to.Storage == column.Int && strings.TrimSuffix(given, ".0") == stored: // the usual FLOAT
+		return false
 	case to.Storage == column.Int, to.Of == column.Decimal, to.RoundsDigits():
 		return AreOtherNumbers(given, jsontext.Text(stored))
 	case to.Storage == column.Float:

@@ -58,6 +58,11 @@ func (r PartRules) has(rule PartRules) bool { return r&rule != 0 }
 // leaf appends the text of a scalar as a CAST converts it.
 func (c *caster) leaf(dst []byte, s string, from, to *sqltype.Type) []byte {
 	start := len(dst)
+	if c.times != nil && (to.Of.IsTime() || to.Of == column.Time) {
+		if read, changed := c.times.read(c.scratch[:0], s, &to.Kind); changed {
+			s = c.keep(read)
+		}
+	}
 	dst = c.leafByRules(dst, s, from, to)
 	if c.notes && !c.rounded {
 		c.rounded = isRoundedPart(s, stringOf(dst[start:]), from, to)

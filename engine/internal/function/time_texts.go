@@ -42,6 +42,7 @@ type TimeTexts struct {
 	reader  times.Reader
 	writer  times.Writer
 	dropped bool // read has left out an offset or digits, which were not zero
+	isTime  bool // read has parsed a date or a timestamp
 }
 
 // NewTimeTexts returns the conversions for a zone. It fails if there is no such zone.
@@ -225,11 +226,12 @@ func (c *TimeTexts) Read(s string, k sqltype.Kind) (_ string, dropped bool) {
 	return s, false
 }
 
-// AppendRead is Read that appends the new text. If s stays as it is, it appends nothing.
-func (c *TimeTexts) AppendRead(dst []byte, s string, k *sqltype.Kind) (_ []byte, dropped bool) {
-	c.dropped = false
+// AppendRead is Read that appends the new text. If s stays as it is, it appends nothing. isTime
+// says that s is a date or a timestamp.
+func (c *TimeTexts) AppendRead(dst []byte, s string, k *sqltype.Kind) (_ []byte, dropped, isTime bool) {
+	c.dropped, c.isTime = false, false
 	dst, _ = c.read(dst, s, k)
-	return dst, c.dropped
+	return dst, c.dropped, c.isTime
 }
 
 // ReadParts is Read for the JSON text of a nested value.
@@ -265,6 +267,7 @@ func (c *TimeTexts) read(dst []byte, s string, k *sqltype.Kind) (_ []byte, chang
 			instant, _ = times.Parse(s, k.Order)
 		}
 	}
+	c.isTime = ok
 	cuts := t.Nano%1e3 != 0 && c.cutsNanos() && k.Of == column.Timestamp
 	if !ok && k.Of.IsTime() && strings.EqualFold(s, "epoch") {
 		form := c.localForm(k.Of)

@@ -40,6 +40,7 @@ func (c *Converter) read(texts []string) []readoptions.Converted {
 
 // plainValue returns the value of a text that needs no cast, and else NULL.
 func (c *Converter) plainValue(text string) column.Value {
+	const uuidDigits = 32
 	isRead := true
 	switch t := &c.to; {
 	case c.isParsed():
@@ -47,7 +48,8 @@ func (c *Converter) plainValue(text string) column.Value {
 	case t.Sub == sqltype.Blob:
 		isRead = false
 	case t.Sub == sqltype.UUID:
-		_, isRead = sqltype.ParseUUID(text)
+		isRead = len(text) >= uuidDigits // the cast reads no others, but a short text may stand for NULL
+	case t.Of.IsTime() && strings.IndexByte(text, '-') == len("2006") && text[0]-'0' <= 9:
 	case t.Of.IsTime():
 		_, isRead = c.rule.timeOf(text, c.knownOrder())
 		isRead = isRead || c.rule.isTimeInSomeOrder(text) || c.Zone != "" && strings.EqualFold(text, "epoch")
@@ -112,7 +114,11 @@ func (c *Converter) admit(results []readoptions.Converted, from sqltype.Type) []
 		return results
 	}
 	for i := range results {
-		results[i].Value = stored.Value(i)
+		if r := &results[i]; stored.Type == column.String && !stored.IsNull(i) {
+			r.Value.Str = stored.Text(i)
+		} else {
+			r.Value = stored.Value(i)
+		}
 	}
 	for _, v := range verdicts {
 		switch r := &results[v.Row]; {

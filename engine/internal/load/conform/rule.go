@@ -51,7 +51,6 @@ type Rule struct {
 	from   sqltype.Type // the type for which assign and cast were made
 	assign *eval.Evaluator
 	cast   *function.ColumnCast
-	tree   *sqltype.Tree
 	texts  *function.TimeTexts // nil without a Zone
 	reader times.Reader
 	check  *strictCheck

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/lower"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // strictCheck computes plan.Misfit for a column.
@@ -56,7 +57,7 @@ func (r *Rule) noteRefused(stored *vector.Vec) {
 // suspects returns the rows that may be outside of the column's type.
 func (r *Rule) suspects(stored *vector.Vec) (rows []int32) {
 	isNumber := r.base.Storage != column.String || r.base.Of.IsNumber()
-	if !isNumber && !r.Type.HasDomains() || r.base.Of.IsTime() {
+	if !isNumber && !r.Type.HasScalar(hasLimits) {
 		for _, v := range r.verdicts {
 			if v.Reason == Unreadable {
 				rows = append(rows, int32(v.Row))
@@ -70,6 +71,11 @@ func (r *Rule) suspects(stored *vector.Vec) (rows []int32) {
 		}
 	}
 	return rows
+}
+
+// hasLimits reports whether a text or a part of a nested value has a range, a length or labels.
+func hasLimits(t sqltype.Type) bool {
+	return t.IsEnum() || t.Length > 0 && t.IsPlain() || t.Storage == column.Int && t.Domain != sqltype.NoDomain
 }
 
 // verdictOf returns the Verdict of a row. If it has none, it gets one for a value outside its type.

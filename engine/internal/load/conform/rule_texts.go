@@ -51,7 +51,11 @@ func (r *Rule) nested(v *vector.Vec) (*vector.Vec, error) {
 		if _, err := plan.ConvertNested(plan.NewColumn(0, r.Name, r.from), r.base); err != nil {
 			return nil, err
 		}
-		r.cast, r.tree = function.NewColumnCast(r.from, r.base), sqltype.NewTree(r.base)
+		texts := r.texts
+		if !r.from.IsPlain() {
+			texts = nil
+		}
+		r.cast = function.NewColumnCast(r.from, r.base, texts)
 	}
 	r.beginOut(v, column.String)
 	for row, s := range v.Strings() {
@@ -73,19 +77,15 @@ func (r *Rule) nested(v *vector.Vec) (*vector.Vec, error) {
 
 // appendNested appends to r.text what such a column stores for the text of a row. Its Verdict names
 // the greatest loss.
-func (r *Rule) appendNested(row int, given string) {
-	s, dropped := given, false
-	if r.texts != nil && r.from.IsPlain() {
-		s, dropped = r.texts.ReadParts(s, r.tree)
-	}
+func (r *Rule) appendNested(row int, s string) {
 	var lost function.PartLosses
 	switch r.text, lost = r.cast.Append(r.text, s); {
 	case lost.IsLost && !function.IsBlank(s):
 		r.note(row, LostPart)
 	case lost.Member != "":
 		r.note(row, DroppedMember).Value = column.StringValue(lost.Member)
-	case dropped:
-		r.note(row, whyDropped(given))
+	case lost.IsDropped:
+		r.note(row, whyDropped(s))
 	case lost.IsRounded:
 		r.note(row, RoundedPart)
 	}

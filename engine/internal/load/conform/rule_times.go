@@ -11,56 +11,71 @@ import (
 // appendTime is the textRule of dates and timestamps. A valid one keeps its spelling unless it must
 // change, because the order of day and month may depend on other rows.
 func (r *Rule) appendTime(dst []byte, s string) ([]byte, Reason) {
-	order := r.from.Order
-	t, isTime := r.timeOf(s, order)
-	if !isTime && r.Dates == 0 {
-		if own := times.OrdersOf(s); own.Known() {
-			order = own
-			t, isTime = times.Parse(s, own)
-		}
+	dst, why := r.appendTimeIn(dst, s, r.from.Order)
+	if why != Unreadable {
+		return dst, why
 	}
-	return r.appendParsedTime(dst, s, order, t, isTime)
+	if own := times.OrdersOf(s); own.Known() && r.Dates == 0 {
+		return r.appendTimeIn(dst, s, own)
+	} else if r.isTimeInSomeOrder(s) {
+		return dst, Kept
+	}
+	return dst, Unreadable
 }
 
-// appendParsedTime is appendTime for a text that means t in an order, or is no time in it.
-func (r *Rule) appendParsedTime(dst []byte, s string, order times.Order, t times.Time, isTime bool) ([]byte, Reason) {
-	k, start, why := r.base.Kind, len(dst), Kept
+// appendTimeIn is appendTime for one order of day and month.
+func (r *Rule) appendTimeIn(dst []byte, s string, order times.Order) ([]byte, Reason) {
+	k, start, local := r.base.Kind, len(dst), s
 	k.Order = order
 	if r.texts != nil {
-		var dropped bool
-		if dst, dropped = r.texts.AppendRead(dst, s, &k); dropped {
-			why = whyDropped(s)
+		var dropped, isTime bool
+		dst, dropped, isTime = r.texts.AppendRead(dst, s, &k)
+		if len(dst) > start {
+			local, isTime = view(dst[start:]), true
+			if k.IsInstant() && r.isForFile && !times.IsUTC(r.Zone.Name) {
+				dst = append(dst, 'Z')
+			}
+		}
+		switch {
+		case !isTime:
+			return dst, Unreadable
+		case dropped:
+			return dst, whyDropped(s)
+		case k.Of != column.Date:
+			return dst, Kept
 		}
 	}
-	isRewritten := len(dst) > start
-	if isRewritten && k.Of == column.Date {
-		t, isTime = times.Parse(view(dst[start:]), 0)
-	}
-	switch {
-	case isRewritten && k.IsInstant() && r.isForFile && !times.IsUTC(r.Zone.Name):
-		return append(dst, 'Z'), why
-	case isTime && k.Of == column.Date && t.Clock:
-		return r.appendDay(dst[:start], s, t)
-	case !isTime && !isRewritten && !r.isTimeInSomeOrder(s):
+	t, isTime := r.timeOf(local, order)
+	if !isTime {
 		return dst, Unreadable
+	} else if k.Of == column.Date && t.Clock {
+		return r.appendDay(dst[:start], s, t)
 	}
-	return dst, why
+	return dst, Kept
 }
 
-// keepsTime reports whether a date or timestamp is valid, and loses nothing. So it is for one that
-// needs another order of day and month: the reader of its file must see that text.
+// keepsTime reports whether a date or timestamp is sure to be valid, and to lose nothing. So it is
+// for one that needs another order of day and month: the reader of its file must see that text.
 func (r *Rule) keepsTime(s string, order times.Order) bool {
-	t, ok := r.timeOf(s, order)
+	t, ok := r.reader.Read(bytesOf(s))
+	hasOffset := r.reader.Form.Ahead != 0
+	if !ok {
+		t, hasOffset, ok = times.ParseLocal(s, order)
+	}
 	switch {
 	case !ok:
 		return r.isTimeInSomeOrder(s)
-	case !t.Clock, r.base.IsInstant() && t.Nano%1e3 == 0:
+	case r.base.Of == column.Date:
+		return t.IsMidnight() && !hasOffset
+	case r.texts == nil:
 		return true
+	case t.Nano%1e3 != 0 && r.cutsNanos():
+		return false
 	}
-	var why Reason
-	r.text, why = r.appendParsedTime(r.text[:0], s, order, t, true)
-	return why == Kept
+	return !hasOffset || r.base.IsInstant()
 }
+
+func (r *Rule) cutsNanos() bool { return r.Zone.Style&(function.CutNanos|function.RoundNanos) != 0 }
 
 // keepsTimesLike reports whether keepsTime holds for all valid times in the ISO form of a text, if
 // it does for that. A DATE takes a time as it is only at midnight, and a timestamp digits beyond
@@ -68,7 +83,7 @@ func (r *Rule) keepsTime(s string, order times.Order) bool {
 func (r *Rule) keepsTimesLike(text []byte) bool {
 	t, ok := r.reader.Read(text)
 	mayLoseTime := r.base.Of == column.Date && t.Clock
-	mayLoseDigits := r.Zone.Style&(function.CutNanos|function.RoundNanos) != 0 && r.reader.Form.Digits > 6
+	mayLoseDigits := r.cutsNanos() && r.reader.Form.Digits > 6
 	return ok && !mayLoseTime && !mayLoseDigits
 }
 
@@ -124,7 +139,7 @@ func (r *Rule) appendTimeOfDay(dst []byte, s string) ([]byte, Reason) {
 	start, why := len(dst), Kept
 	if r.texts != nil {
 		var dropped bool
-		if dst, dropped = r.texts.AppendRead(dst, s, &r.base.Kind); dropped {
+		if dst, dropped, _ = r.texts.AppendRead(dst, s, &r.base.Kind); dropped {
 			why = whyDropped(s)
 		}
 	}

@@ -46,6 +46,7 @@ type wayCase struct {
 	waySession
 	typ, text, way string
 	outcome
+	ofCopy outcome // that of CSV, for the ways after it
 }
 
 func (c wayCase) isBy(ways ...string) bool { return slices.Contains(ways, c.way) }
@@ -65,7 +66,7 @@ var wayExceptions = []struct {
 	applies     func(c wayCase) bool
 }{
 	{"loading.md", "a word among numbers or booleans | becomes NULL", func(c wayCase) bool {
-		return c.isCopy() && c.isNumber() && c.isNull() && c.warned
+		return c.isFile() && c.isNumber() && c.isNull() && c.warned
 	}},
 	{"loading.md", "[placeholder](csv.md#reading-csv) such as `NA`", func(c wayCase) bool {
 		return c.isFile() && c.isNull() && (c.text == "NA" || c.text == "")
@@ -84,7 +85,11 @@ var wayExceptions = []struct {
 		return isLenient && c.isFile() && strings.Contains(c.typ, "TIME") && times.HasNanos(c.text)
 	}},
 	{"loading.md", "warns of the digits that a DOUBLE rounds", func(c wayCase) bool {
-		return !c.isStrict && c.isBy("CSV", "INSERT FROM CSV") && strings.Contains(c.message, "are rounded")
+		return !c.isStrict && c.isBy("CSV", "JSON", "INSERT FROM CSV") && strings.Contains(c.message, "are rounded")
+	}},
+	{"loading.md", "gets the type that a query sees", func(c wayCase) bool {
+		isUnfit := c.ofCopy.isRefused || c.ofCopy.value == `"NULL"`
+		return c.isBy("INSERT FROM CSV") && isUnfit && !c.isRefused
 	}},
 	{"coming-from.md", "Mixing text and numbers in a comparison, list, UNION or INSERT needs a cast", func(c wayCase) bool {
 		return c.dialect == "standard" && c.isNumber() && !c.isCopy() && (c.isRefused || c.isNull() && c.warned)

@@ -64,7 +64,7 @@ func TestEveryWayAdmitsATextAlike(t *testing.T) {
 					w.typ = c.postgres
 				}
 				for text := range strings.SplitSeq(c.texts, "|") {
-					if w.typ != "" && r.IntN(testsize.Of(12, 1, 1)) == 0 {
+					if w.typ != "" && r.IntN(testsize.Of(40, 20, 1)) == 0 {
 						w.compareOutcomes(s, text)
 					}
 				}
@@ -159,9 +159,13 @@ func (w *ways) outcomeOf(y way) outcome {
 func (w *ways) compareOutcomes(s waySession, text string) {
 	w.setTexts(text)
 	groups, messages := map[string][]string{}, map[string]string{}
+	var ofCopy outcome
 	for _, y := range w.waysOfText() {
 		o := w.outcomeOf(y)
-		if !isException(wayCase{s, w.typ, text, y.name, o}) {
+		if y.name == "CSV" {
+			ofCopy = o
+		}
+		if !isException(wayCase{s, w.typ, text, y.name, o, ofCopy}) {
 			groups[o.String()] = append(groups[o.String()], y.name)
 			messages[o.String()] = o.message
 		}

@@ -19,14 +19,12 @@ type Alteration struct {
 	Text     string
 	Type     sqltype.Type
 	Enums    []Ref // the enum types in Type, which has their names as they are written
-	// HasLength says that a list in Type was written with a length that a cast would check.
-	HasLength bool
-	Columns   []Ref
-	Primary   bool
-	Always    bool
-	Start     int64
-	Query     *Query
-	Parts     []Alteration
+	Columns  []Ref
+	Primary  bool
+	Always   bool
+	Start    int64
+	Query    *Query
+	Parts    []Alteration
 
 	Check      Check
 	Index      *Index
@@ -34,6 +32,7 @@ type Alteration struct {
 	Including  Including
 	IsCopy     bool // Its expressions are stored ones, which keep their versions.
 	OfDomain   bool // The constraint is that of a domain, and so holds whatever the settings are.
+	HasLength  bool // A list in Type was written with a length that a cast would check.
 }
 
 // Action says what an Alteration does.
