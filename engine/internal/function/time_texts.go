@@ -16,10 +16,10 @@ import (
 // all parts that are times. A string that is no time stays as it is.
 var (
 	// WriteTimes returns times in ISO form, and an instant as a local time with its offset.
-	WriteTimes = ofTimeTexts("WRITTEN TIME", (*TimeTexts).write)
+	WriteTimes = ofTimeTexts("WRITTEN TIME", (*TimeTexts).write, false)
 	// ReadTimes returns texts as values of the type. An instant without an offset is a local time in
 	// the zone, and the other types ignore an offset. It reports the rows that lose something.
-	ReadTimes = ofTimeTexts("READ TIME", (*TimeTexts).read)
+	ReadTimes = ofTimeTexts("READ TIME", (*TimeTexts).read, true)
 )
 
 // TimeStyle has the options of WriteTimes and ReadTimes. Plans have their numbers.
@@ -42,6 +42,7 @@ type TimeTexts struct {
 	reader  times.Reader
 	writer  times.Writer
 	dropped bool // read has left out an offset or digits, which were not zero
+	isTime  bool // read has parsed a date or a timestamp
 }
 
 // NewTimeTexts returns the conversions for a zone. It fails if there is no such zone.
@@ -55,7 +56,7 @@ func NewTimeTexts(zone string, style TimeStyle) (*TimeTexts, error) {
 // nothing and returns false.
 type convertTime func(c *TimeTexts, dst []byte, s string, k *sqltype.Kind) (_ []byte, changed bool)
 
-func ofTimeTexts(name string, convert convertTime) *Func {
+func ofTimeTexts(name string, convert convertTime, readsSpellings bool) *Func {
 	prepare := func(t sqltype.Type) Kernel {
 		var c *TimeTexts
 		tree := sqltype.NewTree(t)
@@ -70,6 +71,8 @@ func ofTimeTexts(name string, convert convertTime) *Func {
 				c.dropped = false
 				if t.IsNested() && jsontext.Valid(texts[i]) {
 					dst = c.appendParts(dst, texts[i], tree, convert)
+				} else if t.IsNested() && readsSpellings {
+					dst = c.appendSpelled(dst, texts[i], tree)
 				} else if text, changed := convert(c, dst, texts[i], &t.Kind); changed {
 					dst = text
 				} else {
@@ -225,21 +228,36 @@ func (c *TimeTexts) Read(s string, k sqltype.Kind) (_ string, dropped bool) {
 	return s, false
 }
 
-// AppendRead is Read that appends the new text. If s stays as it is, it appends nothing.
-func (c *TimeTexts) AppendRead(dst []byte, s string, k *sqltype.Kind) (_ []byte, dropped bool) {
-	c.dropped = false
+// AppendRead is Read that appends the new text. If s stays as it is, it appends nothing. isTime
+// says that s is a date or a timestamp.
+func (c *TimeTexts) AppendRead(dst []byte, s string, k *sqltype.Kind) (_ []byte, dropped, isTime bool) {
+	c.dropped, c.isTime = false, false
 	dst, _ = c.read(dst, s, k)
-	return dst, c.dropped
+	return dst, c.dropped, c.isTime
 }
 
-// ReadParts is Read for the JSON text of a nested value.
+// ReadParts is Read for the text of a nested value.
 func (c *TimeTexts) ReadParts(s string, t *sqltype.Tree) (_ string, dropped bool) {
-	if !jsontext.Valid(s) {
-		return s, false
-	}
 	c.dropped = false
-	text := c.appendParts(nil, s, t, (*TimeTexts).read)
+	var text []byte
+	if jsontext.Valid(s) {
+		text = c.appendParts(nil, s, t, (*TimeTexts).read)
+	} else {
+		text = c.appendSpelled(nil, s, t)
+	}
 	return string(text), c.dropped
+}
+
+// appendSpelled is appendParts for a text that is no JSON, such as {"2024-01-05 10:00"}. It becomes
+// JSON only if a time changes.
+func (c *TimeTexts) appendSpelled(dst []byte, s string, t *sqltype.Tree) []byte {
+	json := spelledAsJSON(strings.TrimSpace(s), t)
+	if jsontext.BeginsNested(json) && jsontext.Valid(json) {
+		if text := c.appendParts(dst, json, t, (*TimeTexts).read); string(text[len(dst):]) != json {
+			return text
+		}
+	}
+	return append(dst, s...)
 }
 
 func (c *TimeTexts) cutsNanos() bool { return c.style&(CutNanos|RoundNanos) != 0 }
@@ -265,6 +283,7 @@ func (c *TimeTexts) read(dst []byte, s string, k *sqltype.Kind) (_ []byte, chang
 			instant, _ = times.Parse(s, k.Order)
 		}
 	}
+	c.isTime = ok
 	cuts := t.Nano%1e3 != 0 && c.cutsNanos() && k.Of == column.Timestamp
 	if !ok && k.Of.IsTime() && strings.EqualFold(s, "epoch") {
 		form := c.localForm(k.Of)

@@ -1,6 +1,7 @@
 package conform
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -40,6 +41,7 @@ func (c *Converter) read(texts []string) []readoptions.Converted {
 
 // plainValue returns the value of a text that needs no cast, and else NULL.
 func (c *Converter) plainValue(text string) column.Value {
+	const uuidDigits = 32
 	isRead := true
 	switch t := &c.to; {
 	case c.isParsed():
@@ -47,7 +49,8 @@ func (c *Converter) plainValue(text string) column.Value {
 	case t.Sub == sqltype.Blob:
 		isRead = false
 	case t.Sub == sqltype.UUID:
-		_, isRead = sqltype.ParseUUID(text)
+		isRead = len(text) >= uuidDigits // the cast reads no others, but a short text may stand for NULL
+	case t.Of.IsTime() && strings.IndexByte(text, '-') == len("2006") && text[0]-'0' <= 9:
 	case t.Of.IsTime():
 		_, isRead = c.rule.timeOf(text, c.knownOrder())
 		isRead = isRead || c.rule.isTimeInSomeOrder(text) || c.Zone != "" && strings.EqualFold(text, "epoch")
@@ -86,6 +89,8 @@ func (c *Converter) readByCast(text string, cast readoptions.Converted) readopti
 	switch {
 	case c.to.Sub == sqltype.Blob:
 		return settleBlob(text, cast)
+	case c.to.Of == column.Time && !cast.Misfit:
+		return c.settleTime(text, cast)
 	case c.isParsed(), !cast.Misfit && cast.Effect != readoptions.Shortened:
 		return cast
 	}
@@ -105,14 +110,18 @@ func (c *Converter) admit(results []readoptions.Converted, from sqltype.Type) []
 		c.values.Set(i, results[i].Value)
 	}
 	stored, verdicts, err := c.rule.Admit(&c.values, from)
-	if err != nil { // a value is too long
+	if err != nil { // such as a value that is too long
 		for i := range results {
-			results[i].Refusal = sqlstate.Of(err)
+			results[i].Refusal = cmp.Or(sqlstate.Of(err), sqlstate.InvalidTextRepresentation)
 		}
 		return results
 	}
 	for i := range results {
-		results[i].Value = stored.Value(i)
+		if r := &results[i]; stored.Type == column.String && !stored.IsNull(i) {
+			r.Value.Str = stored.Text(i)
+		} else {
+			r.Value = stored.Value(i)
+		}
 	}
 	for _, v := range verdicts {
 		switch r := &results[v.Row]; {
