@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan/lower"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/types/sqltype"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // strictCheck computes plan.Misfit for a column.
@@ -24,11 +25,17 @@ func (r *Rule) judge(stored *vector.Vec) (err error) {
 	}
 	for i := 0; i < len(r.verdicts) && r.HasPolicy; i++ {
 		v := &r.verdicts[i]
-		if v.Refusal != "" || v.Reason == Unreadable || v.Reason == LostPart {
+		isLost := v.Reason == Unreadable && !r.isBeyondDay(v.Value) || v.Reason == LostPart
+		if v.Refusal != "" || isLost {
 			v.Refusal, v.IsMismatch = "", true
 		}
 	}
 	return err
+}
+
+// isBeyondDay reports whether v is a time such as 25:10 for a TIME column, which keeps it.
+func (r *Rule) isBeyondDay(v column.Value) bool {
+	return r.base.Of == column.Time && times.ClassOf(v.Str) == times.Elapsed
 }
 
 // noteRefused sets the Refusal of the rows that a strict table refuses.

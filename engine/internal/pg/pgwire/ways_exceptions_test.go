@@ -87,7 +87,7 @@ var wayExceptions = []struct {
 	{"loading.md", "warns of the digits that a DOUBLE rounds", func(c wayCase) bool {
 		return !c.isStrict && c.isBy("CSV", "JSON", "INSERT FROM CSV") && strings.Contains(c.message, "are rounded")
 	}},
-	{"loading.md", "gets the type that a query sees", func(c wayCase) bool {
+	{"loading.md", "the type that a query sees", func(c wayCase) bool {
 		isUnfit := c.ofCopy.isRefused || c.ofCopy.value == `"NULL"`
 		return c.isBy("INSERT FROM CSV") && isUnfit && !c.isRefused
 	}},

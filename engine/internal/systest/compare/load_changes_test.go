@@ -14,6 +14,8 @@ import (
 type change struct {
 	of          aspect
 	before, now string // "" for a warning or an error that only the other has
+	// isLikeCopy says that an INSERT now does what a COPY of its files does in this aspect.
+	isLikeCopy bool
 }
 
 type aspect string
@@ -44,8 +46,12 @@ func without(texts, others []string) []string {
 
 var digits = regexp.MustCompile(`\d+`)
 
-// changesBetween returns the differences of two results. Warnings that differ only in numbers are
-// one change, and others are two.
+func hasSameWords(a, b string) bool {
+	return digits.ReplaceAllString(a, "") == digits.ReplaceAllString(b, "")
+}
+
+// changesBetween returns the differences of two results. Warnings that differ only in numbers, or
+// are reworded, are one change, and others are two.
 func changesBetween(before, now loaded) (all []change) {
 	if now.err != "" {
 		return []change{{of: ofError, now: now.err}}
@@ -57,12 +63,14 @@ func changesBetween(before, now loaded) (all []change) {
 			}
 			return cmp.Or(strings.Join(rows, "; "), "no such row")
 		}
-		all = append(all, change{ofValues, first(without(before.rows, now.rows)), first(without(now.rows, before.rows))})
+		all = append(all, change{
+			of: ofValues, before: first(without(before.rows, now.rows)), now: first(without(now.rows, before.rows)),
+		})
 	}
 	added := without(now.warnings, before.warnings)
 	for _, gone := range without(before.warnings, now.warnings) {
 		c := change{of: ofWarning, before: gone}
-		isAlike := func(w string) bool { return digits.ReplaceAllString(w, "") == digits.ReplaceAllString(gone, "") }
+		isAlike := func(w string) bool { return hasSameWords(gone, w) || isReworded(gone, w) }
 		if i := slices.IndexFunc(added, isAlike); i >= 0 {
 			c.now = added[i]
 			added = slices.Delete(added, i, i+1)
@@ -73,6 +81,18 @@ func changesBetween(before, now loaded) (all []change) {
 		all = append(all, change{of: ofWarning, now: w})
 	}
 	return all
+}
+
+// markLikeCopy sets isLikeCopy in the changes of an INSERT.
+func markLikeCopy(changes []change, inserted, copied loaded) {
+	if copied.err != "" || !slices.Equal(inserted.rows, copied.rows) {
+		return
+	}
+	for i, c := range changes {
+		hasAllWarnings := len(without(copied.warnings, inserted.warnings)) == 0
+		isAdded := c.of == ofWarning && slices.Contains(copied.warnings, c.now)
+		changes[i].isLikeCopy = c.of == ofValues || isAdded || c.dropsWarning("") && hasAllWarnings
+	}
 }
 
 // findings groups the changes of loads. Several goroutines may add to it.
@@ -105,7 +125,7 @@ func (f *findings) add(l *load, changes []change) (areIntended bool) {
 			f.intended[intentions[i].words]++
 			continue
 		}
-		others, key = append(others, c), key+places.ReplaceAllString(fmt.Sprint("\n", c), "")
+		others, key = append(others, c), key+places.ReplaceAllString(fmt.Sprint("\n", c.of, c.before, c.now), "")
 	}
 	if others == nil {
 		return true

@@ -2,6 +2,7 @@ package compare
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -33,6 +34,68 @@ var intentions = []intention{
 	{"that is too small for its type, and so becomes 0, gets a warning", func(l *load, c change) bool {
 		return (l.text == "3e-412" || l.text == "1e-60" && l.typ == "FLOAT") && c.addsWarning("read as 0")
 	}},
+	{"stores what COPY stores, and has its warnings", func(_ *load, c change) bool { return c.isLikeCopy }},
+	{"have their ISO form as text", func(l *load, c change) bool {
+		isTime := slices.Contains([]string{"DATE", "TIME", "TIMESTAMP", "TIMESTAMPTZ", "INTERVAL"}, l.typ)
+		isShown := l.dialect == "postgres" || l.dialect == "duckdb" && l.isStrict
+		stored := func(row string) string { // without its text
+			value, _, _ := strings.Cut(row+",", "`,")
+			return value
+		}
+		return isTime && isShown && c.of == ofValues && stored(c.before) == stored(c.now)
+	}},
+	{"A TIME is cut to microseconds", func(l *load, c change) bool {
+		isCut := c.of == ofValues && c.now == strings.ReplaceAll(c.before, "123456789", "123456")
+		return l.typ == "TIME" && (isCut || c.addsWarning("shortened to microseconds"))
+	}},
+	{"Names in JSON, Parquet and Arrow match by their letters and digits", func(l *load, c change) bool {
+		isRespelled := strings.Contains(l.layout, "spelling") || strings.Contains(l.layout, "upper case")
+		isFilled := c.of == ofValues && strings.Contains(c.before, "NULL") && !strings.Contains(c.now, "NULL")
+		return isRespelled && l.format != "csv" && (isFilled || c.dropsWarning("has this key"))
+	}},
+	{"whose names contradict the order", func(l *load, c change) bool {
+		return strings.Contains(l.layout, "another order") &&
+			(c.addsWarning("filled by position") || c.addsError("in the table or list"))
+	}},
+	{"a file of a pattern that lacks a column", func(l *load, c change) bool {
+		return l.layout != "" && len(l.files) > 1 && c.addsWarning("it has no column")
+	}},
+	{"overrules the header or delimiter", func(l *load, c change) bool {
+		return l.layout != "" && l.format == "csv" && c.addsWarning("the file alone suggests")
+	}},
+	{"a part of a nested value that is rounded", func(l *load, c change) bool {
+		return l.isNested() && (c.addsWarning("part that is rounded or cut") || c.addsWarning("has rounded or cut a part"))
+	}},
+	{"a time such as `25:10:00`", func(l *load, c change) bool {
+		return l.typ == "TIME" && l.text == "25:10:00" && c.addsWarning("the text stays as it is")
+	}},
+	{"Warnings of a load about values name the line", func(_ *load, c change) bool {
+		return c.of == ofWarning && isReworded(c.before, c.now)
+	}},
+}
+
+// rewordings has parts of warnings of the release, and of those that say the same now.
+var rewordings = [][2]string{
+	{"CAST gave NULL for all or a part", "read with NULL for what does not fit"},
+	{"has rounded", `" rounded`},
+	{"has no place for", "left out, since the type has no such member"},
+	{"only microseconds were kept", "shortened to microseconds"},
+	{"the offset was ignored", "read without the offset"},
+	{"cannot read", "so the text stays as it is"},
+	{"and stays as it is", "so the text stays as it is"},
+	{"the first bad value is in", "so the text stays as it is"},
+	{"has dropped the time of day", "read without the time of day"},
+	{"has dropped the day", "shortened to fit its type"},
+}
+
+func isReworded(before, now string) bool {
+	return slices.ContainsFunc(rewordings, func(r [2]string) bool {
+		return strings.Contains(before, r[0]) && strings.Contains(now, r[1])
+	})
+}
+
+func (l *load) isNested() bool {
+	return strings.HasSuffix(l.typ, "]") || strings.HasPrefix(l.typ, "MAP(") || strings.HasPrefix(l.typ, "STRUCT(")
 }
 
 func (c change) addsWarning(part string) bool {
@@ -44,7 +107,9 @@ func (c change) dropsWarning(part string) bool {
 }
 
 // movesWarning reports whether only the numbers in a warning differ.
-func (c change) movesWarning() bool { return c.of == ofWarning && c.before != "" && c.now != "" }
+func (c change) movesWarning() bool {
+	return c.of == ofWarning && c.before != "" && hasSameWords(c.before, c.now)
+}
 
 func (c change) addsError(part string) bool { return c.of == ofError && strings.Contains(c.now, part) }
 

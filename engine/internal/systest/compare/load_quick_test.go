@@ -40,11 +40,11 @@ func TestChangesOfALoad(t *testing.T) {
 	before := loaded{rows: []string{"1, 2", "2, 3"}, warnings: []string{"f1.csv:2: rounded", "gone", "same"}}
 	now := loaded{rows: []string{"1, 2", "2, 4"}, warnings: []string{"f1.csv:3: rounded", "new", "same"}}
 	want := []change{
-		{ofValues, "2, 3", "2, 4"}, {ofWarning, "f1.csv:2: rounded", "f1.csv:3: rounded"},
-		{ofWarning, "gone", ""}, {ofWarning, "", "new"},
+		{of: ofValues, before: "2, 3", now: "2, 4"}, {of: ofWarning, before: "f1.csv:2: rounded", now: "f1.csv:3: rounded"},
+		{of: ofWarning, before: "gone"}, {of: ofWarning, now: "new"},
 	}
 	if got := changesBetween(before, now); !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
 

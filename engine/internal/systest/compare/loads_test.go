@@ -98,13 +98,26 @@ func (r loadRig) compare(number int, counts *tally, found *findings) {
 		switch {
 		case v == slower:
 			was, is, _ := strings.Cut(details, "\n")
-			found.add(l, []change{{ofTime, was, is}})
-		case v.isFinding() && found.add(l, changesBetween(before, now)):
+			found.add(l, []change{{of: ofTime, before: was, now: is}})
+		case v.isFinding() && found.add(l, r.changes(l, before, now)):
 			v = asIntended
 		}
 		counts.add(v, number, i > 0)
 		return
 	}
+}
+
+// changes returns how a load has changed. Those of an INSERT are also held against a COPY.
+func (r loadRig) changes(l *load, before, now loaded) []change {
+	all := changesBetween(before, now)
+	if l.way == byInsert {
+		var copied loaded
+		asCopy := *l
+		asCopy.way = byCopy
+		r.trial(r.tested, &asCopy, &copied)(time.Minute)
+		markLikeCopy(all, now, copied)
+	}
+	return all
 }
 
 // trial runs a load, and keeps its result in last. The rows of its outcome have the stored values,
