@@ -294,9 +294,11 @@ func (c *caster) usualLeaf(dst []byte, s string, from, to *sqltype.Type) []byte 
 	if i := slices.Index([]string{"false", "true"}, s); i >= 0 && to.Storage != column.String && (from.Storage == column.Bool || from.IsNested()) {
 		s = strconv.Itoa(i)
 	}
-	if _, plain := ParseFloat(s); to.Storage != column.String && (!plain || from.Of == column.Amount) {
-		a, _ := sqltype.ParseAmount(s, from.Point)
-		s = cmp.Or(a.Plain(), s)
+	if to.Storage != column.String {
+		if _, plain := ParseFloat(s); !plain || from.Of == column.Amount {
+			a, _ := sqltype.ParseAmount(s, from.Point)
+			s = cmp.Or(a.Plain(), s)
+		}
 	}
 	ok, before := false, len(dst)
 	switch {
@@ -367,8 +369,10 @@ func appendTimeAs(dst []byte, s string, from sqltype.Kind, to column.TextKind) (
 		iv, ok := times.ParseInterval(s)
 		return iv.Append(dst), ok
 	}
-	if micros, ok := times.ParseTimeOfDay(s); ok && to == column.Time {
-		return times.AppendTimeOfDay(dst, micros), true
+	if to == column.Time {
+		if micros, ok := times.ParseTimeOfDay(s); ok {
+			return times.AppendTimeOfDay(dst, micros), true
+		}
 	}
 	if name := times.Infinity(s); name != "" && to.IsTime() {
 		return append(dst, name...), true

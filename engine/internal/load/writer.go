@@ -130,7 +130,7 @@ func (t *Writer) Declared(col int) sqltype.Declaration { return t.w.Declared(col
 func (t *Writer) Warnings() []string { return t.warnings }
 
 // Converted says that the reader of a file has converted the values of a column, as it does for COPY.
-func (t *Writer) Converted(col int) { t.conformer.SetConverted(col) }
+func (t *Writer) Converted(col int, hasWarned bool) { t.conformer.SetConverted(col, hasWarned) }
 
 // From says that the values of a column have a kind, and are not plain text.
 func (t *Writer) From(col int, k sqltype.Kind) { t.conformer.From(col, k) }

@@ -336,8 +336,8 @@ func (m *modifier) describeRows() {
 		} else if k := m.Kinds.At(col); k.IsNested() {
 			m.w.From(col, k)
 		}
-		if m.Converted[col] && m.planner.tables.files.HasChangedValues() { // so that it does not warn again
-			m.w.Converted(col)
+		if m.Converted[col] {
+			m.w.Converted(col, m.planner.tables.files.HasChangedValues())
 		}
 	}
 	if m.Unchanged == nil && m.Guaranteed == nil || m.w == nil || m.w.Schema() == nil {

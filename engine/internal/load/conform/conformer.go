@@ -194,8 +194,7 @@ func (c *Conformer) column(col int, a *column.Array, s readoptions.Spelling, isA
 	if t.Of == column.Amount && from.Of == column.NoKind && a.Type == column.String {
 		from.Kind = otherSeparator(a, s, t.Point)
 	}
-	hasItsShape := c.IsConverted(col) && t.IsNested() && c.shapes[col] == nil
-	if !isAdmitted && !hasItsShape {
+	if !isAdmitted {
 		if rule := c.ruleOf(col); rule.mayChange(a, from) {
 			a, err = rule.admitArray(a, from, &c.losses)
 		}

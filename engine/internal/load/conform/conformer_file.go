@@ -86,12 +86,18 @@ func (c *Conformer) Restart() {
 }
 
 // SetConverted says that the values of a column come from a query, but that a Converter has read
-// them from a file, and has warned. c may be nil.
-func (c *Conformer) SetConverted(col int) {
-	if c != nil && TakesCasts(c.Kinds.At(col)) {
+// them from a file. hasWarned says that c need not do so again. c may be nil.
+func (c *Conformer) SetConverted(col int, hasWarned bool) {
+	if c == nil || !TakesCasts(c.Kinds.At(col)) {
+		return
+	}
+	if k := c.Kinds.At(col); k.IsNested() && c.shapes[col] == nil {
+		c.From(col, k) // so they need no second cast
+	}
+	if hasWarned {
 		c.converted = append(c.converted, col)
 	}
 }
 
-// IsConverted reports whether SetConverted has named a column. c may be nil.
+// IsConverted reports whether a Converter has warned of the values of a column. c may be nil.
 func (c *Conformer) IsConverted(col int) bool { return c != nil && slices.Contains(c.converted, col) }

@@ -117,10 +117,10 @@ func (c *Converter) admit(results []readoptions.Converted, from sqltype.Type) []
 		return results
 	}
 	for i := range results {
-		if r := &results[i]; stored.Type == column.String && !stored.IsNull(i) {
-			r.Value.Str = stored.Text(i)
+		if stored.Type == column.String && !stored.IsNull(i) {
+			results[i].Value.Str = stored.Text(i)
 		} else {
-			r.Value = stored.Value(i)
+			results[i].Value = stored.Value(i)
 		}
 	}
 	for _, v := range verdicts {

@@ -35,6 +35,9 @@ var intentions = []intention{
 		return (l.text == "3e-412" || l.text == "1e-60" && l.typ == "FLOAT") && c.addsWarning("read as 0")
 	}},
 	{"stores what COPY stores, and has its warnings", func(_ *load, c change) bool { return c.isLikeCopy }},
+	{"names a bad value once", func(l *load, c change) bool {
+		return l.way == byInsert && l.option != "" && c.dropsWarning("the first bad value is in")
+	}},
 	{"have their ISO form as text", func(l *load, c change) bool {
 		isTime := slices.Contains([]string{"DATE", "TIME", "TIMESTAMP", "TIMESTAMPTZ", "INTERVAL"}, l.typ)
 		isShown := l.dialect == "postgres" || l.dialect == "duckdb" && l.isStrict
@@ -54,8 +57,8 @@ var intentions = []intention{
 		return isRespelled && l.format != "csv" && (isFilled || c.dropsWarning("has this key"))
 	}},
 	{"whose names contradict the order", func(l *load, c change) bool {
-		return strings.Contains(l.layout, "another order") &&
-			(c.addsWarning("filled by position") || c.addsError("in the table or list"))
+		isRefused := l.layout == "another order in upper case" && c.addsError("in the table or list")
+		return isRefused || strings.Contains(l.layout, "another order") && c.addsWarning("filled by position")
 	}},
 	{"a file of a pattern that lacks a column", func(l *load, c change) bool {
 		return l.layout != "" && len(l.files) > 1 && c.addsWarning("it has no column")
@@ -86,6 +89,7 @@ var rewordings = [][2]string{
 	{"the first bad value is in", "so the text stays as it is"},
 	{"has dropped the time of day", "read without the time of day"},
 	{"has dropped the day", "shortened to fit its type"},
+	{"a decimal point, and commas between thousands", "read with the point as the decimal separator"},
 }
 
 func isReworded(before, now string) bool {
