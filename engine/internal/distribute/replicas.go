@@ -394,6 +394,9 @@ func atData[R any](
 // Streams reports whether AtData can run a plan: there must be several nodes, none of which lacks
 // a function of the plan, and the plan may only select rows and compute columns.
 func (r *Runner) Streams(n plan.Node) bool {
+	if plan.JoinChecks(n) != nil { // they remain of a join with an empty table, and need a query
+		return false
+	}
 	o := r.places()
 	return len(r.Node.Members()) > 1 && !o.IsTooNew(n) && fragment.Streams(n, shared)
 }

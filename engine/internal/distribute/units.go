@@ -139,11 +139,19 @@ type round struct {
 	once   sync.Once
 	pieces [][]exec.Run
 	err    error
+
+	hasFailed bool // see loss.Failure
 }
 
 // piece returns piece i, only once. The first call for any piece runs the round.
 func (o *round) piece(ctx context.Context, i int) ([]exec.Run, error) {
-	o.once.Do(func() { o.err = o.run(ctx) })
+	o.once.Do(func() {
+		o.err = o.run(ctx)
+		o.hasFailed = loss.From(ctx).HasFailure()
+	})
+	if o.hasFailed {
+		loss.From(ctx).Merge(loss.Failure)
+	}
 	runs := o.pieces[i]
 	o.pieces[i] = nil
 	return runs, o.err
@@ -191,8 +199,10 @@ func (r *fragmentRun) run(ctx context.Context, p part) ([]exec.Run, error) {
 			if p.node.ID != r.runner.Node.ID() {
 				return r.runner.fetchFragment(ctx, p.node, append(appendChunks(p.chunks), r.text...), r.marks, out)
 			}
-			o := r.runner.partOptions(ctx, r.node, p.chunks)
-			return counting(ctx, r.marks, out, func(ctx context.Context) error { return answer(ctx, r.node, o, out) })
+			// As on other nodes, a failure goes with the rows, which the query may never read.
+			n := plan.MapJoinChecks(r.node, func(plan.Node) plan.Node { return nil })
+			o := r.runner.partOptions(ctx, n, p.chunks)
+			return counting(ctx, r.marks, out, func(ctx context.Context) error { return answer(ctx, n, o, out) })
 		})
 	})
 	return slices.Concat(parts...), err

@@ -28,9 +28,6 @@ type joinChecks struct {
 	err      error
 }
 
-// failure is the loss by which a node tells the coordinator that a plan.JoinCheck HasFailed.
-var failure = loss.Loss{Column: "\x00failure", Rows: 1}
-
 // errStreamed makes the statement start again, with a table in place of the stream.
 var errStreamed = errors.New("a join has a bad value, and its file must be read again")
 
@@ -43,7 +40,7 @@ func (q *query) withJoinChecks(n plan.Node, run func() error) error {
 	if isPart := q.opt.Inputs != nil || q.opt.Chunks != nil || all[0].Joins == nil; isPart {
 		err := run()
 		if slices.ContainsFunc(all, func(c *plan.JoinCheck) bool { return c.HasFailed.Load() }) {
-			q.losses.Merge(failure)
+			q.losses.Merge(loss.Failure)
 		}
 		return err
 	}
@@ -58,8 +55,7 @@ func (q *query) withJoinChecks(n plan.Node, run func() error) error {
 
 // passLosses moves the losses of the query to the tally of its statement.
 func (c *joinChecks) passLosses() {
-	isFailure := func(l loss.Loss) bool { return l.Column == failure.Column }
-	loss.From(c.ctx).Merge(slices.DeleteFunc(c.losses.Take(), isFailure)...)
+	loss.From(c.ctx).Merge(c.losses.TakeWarnings()...)
 	passTimeTexts(c.ctx, &c.losses)
 }
 
@@ -79,7 +75,7 @@ func (c *joinChecks) runEarly() error {
 // run runs the checks that are due, or waits for the worker that does.
 func (c *joinChecks) run() error {
 	for i, check := range c.all {
-		if c.isPassed[i].Load() || !check.HasFailed.Load() && !c.losses.Has(failure.Column) {
+		if c.isPassed[i].Load() || !check.HasFailed.Load() && !c.losses.HasFailure() {
 			continue
 		}
 		schedule.JobOf(c.ctx).Pause()
@@ -97,8 +93,8 @@ func (c *joinChecks) runOnce(i int) error {
 		return c.err
 	}
 	err := errStreamed
-	if joins := c.all[i].Joins; !plan.AnyNode(joins, streamsFile) {
-		err = optimize.CheckJoins(joins, c.hasRows)
+	if check := c.all[i]; !plan.AnyNode(check.Joins, streamsFile) {
+		err = optimize.CheckJoins(check, c.hasRows)
 	}
 	c.isPassed[i].Store(err == nil)
 	if !errors.Is(err, ErrOutOfMemory) {

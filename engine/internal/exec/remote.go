@@ -106,9 +106,10 @@ type remote struct {
 }
 
 type unitResult struct {
-	runs  []Run
-	bytes int64
-	err   error
+	runs      []Run
+	bytes     int64
+	hasFailed bool // see loss.Failure; it counts only if the rows are read
+	err       error
 }
 
 func newRemoteSource(q *query, n *plan.Remote) (*remote, error) {
@@ -166,9 +167,12 @@ func (r *remote) start(m int) {
 }
 
 func (r *remote) run(unit Unit) (res unitResult, err error) {
-	if res.runs, err = unit(loss.With(r.q.ctx, &r.losses)); err != nil {
+	var losses loss.Tally
+	if res.runs, err = unit(loss.With(r.q.ctx, &losses)); err != nil {
 		return res, err
 	}
+	res.hasFailed = losses.HasFailure()
+	r.losses.Sum(losses.TakeWarnings()...)
 	for _, run := range res.runs {
 		res.bytes += run.bytes()
 	}
@@ -188,6 +192,9 @@ func (r *remote) read(ctx context.Context, w, m int, push func(*vector.Batch) er
 		res, err := r.unit(ctx, u)
 		if err != nil {
 			return err
+		}
+		if res.hasFailed {
+			loss.From(r.q.ctx).Merge(loss.Failure)
 		}
 		defer r.q.opt.Memory.Shrink(res.bytes)
 		all = append(all, res.runs...)

@@ -44,6 +44,9 @@ var ErrNoLookup = errors.New("exec: too many rows for a lookup")
 
 // NewLookup returns the Lookup for a template, or nil if it has another shape.
 func NewLookup(n plan.Node) *Lookup {
+	if plan.JoinChecks(n) != nil { // they remain of a join with an empty table
+		return nil
+	}
 	l := &Lookup{limit: math.MaxInt64}
 	for l.scan == nil {
 		switch at := n.(type) {

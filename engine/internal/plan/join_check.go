@@ -12,6 +12,9 @@ type JoinCheck struct {
 	// Joins is the group before its order was chosen. It is nil on a node that has got a part of the
 	// plan from the coordinator.
 	Joins Node
+	// Value, unless it is 0, says that the calls compute a column of a subquery in Joins. Package
+	// optimize numbers such values and the relations.
+	Relation, Value int
 	// HasFailed is set when one of the calls gives NULL for an error.
 	HasFailed atomic.Bool
 }
@@ -43,7 +46,7 @@ func JoinChecks(n Node) (all []*JoinCheck) {
 // MapJoinChecks returns n with new JoinChecks, whose Joins f makes from those of the old ones.
 func MapJoinChecks(n Node, f func(Node) Node) Node {
 	for _, old := range JoinChecks(n) {
-		mapped := &JoinCheck{Joins: f(old.Joins)}
+		mapped := &JoinCheck{Joins: f(old.Joins), Relation: old.Relation, Value: old.Value}
 		replace := func(e Expr) Expr {
 			call, ok := e.(*Call)
 			if !ok || call.JoinCheck != old {

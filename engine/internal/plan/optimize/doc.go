@@ -82,6 +82,7 @@
 //   - A key or condition of a region gives NULL for an error, and notes that in a plan.JoinCheck
 //     (join_errors.go). Only then package exec calls [CheckJoins], which raises the error unless
 //     the rest of the region drops the row. If the input cannot run twice, the join waits.
+//   - So do the conditions and columns of a subquery on one table (join_table_queries.go).
 //   - A join that is not inner waits if a pair of rows can fail. It then tests each distinct value
 //     once, if that pays (rule_distinct_values.go).
 //   - A correlated subquery is tried on all its rows. If that fails or would take long, it first

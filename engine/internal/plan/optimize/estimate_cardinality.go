@@ -81,6 +81,11 @@ func (s *estimator) scanRows(n *plan.Scan) float64 {
 	if n.Filter == nil || rows == 0 {
 		return rows
 	}
+	if plan.AnySubexpr(n.Filter, isChecked) { // a sample must start no check
+		unchecked := *n
+		unchecked.Filter = plan.Rewrite(n.Filter, withoutCheck)
+		n = &unchecked
+	}
 	f := sampledFilter{n.Table, n.Filter.String()}
 	part, ok := s.sampled[f]
 	if !ok {

@@ -14,7 +14,6 @@ func canFail(e plan.Expr) bool { return anyUnguarded(e, plan.CanFail) }
 // case, but what is computed from the rows of a result must not. It also counts the errors that
 // start a plan.JoinCheck, which takes time.
 func canFailOrWarn(e plan.Expr) bool {
-	isChecked := func(e plan.Expr) bool { c, ok := e.(*plan.Call); return ok && c.JoinCheck != nil }
 	return canFail(e) || plan.Reporters(e) > 0 || plan.AnySubexpr(e, isChecked)
 }
 

@@ -7,16 +7,21 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// CheckJoins returns the error of a condition in the Joins of a plan.JoinCheck, if it fails for a
-// row that no other condition drops. A condition does not drop the rows for which it fails itself.
-// hasRows runs an optimized plan to its end.
-func CheckJoins(joins plan.Node, hasRows func(plan.Node) (bool, error)) error {
+// CheckJoins returns the error of a condition in the Joins of check, or of its Value, if that fails
+// for a row that no other condition drops. A condition does not drop the rows for which it fails
+// itself. hasRows runs an optimized plan to its end.
+func CheckJoins(check *plan.JoinCheck, hasRows func(plan.Node) (bool, error)) error {
 	c := &checker{region: newRegion(newEstimator(Options{})), run: hasRows}
-	c.add(withoutWarnings(joins), maxRelations)
-	for i, rel := range c.relations {
-		if d := c.joins[i]; canRunAgain(rel) && (d == nil || canComputeAgain(d.on, d.test)) {
+	c.tableQueries = map[int]tableQuery{}
+	c.add(withoutWarnings(check.Joins), maxRelations)
+	for i := range c.relations {
+		if c.isRepeatable(i) {
 			c.repeatable |= 1 << i
+			c.addTableConds(i)
 		}
+	}
+	if check.Value > 0 {
+		c.addValue(check.Relation, check.Value-1)
 	}
 	for at := range c.relations {
 		if d := c.joins[at]; d != nil {
@@ -44,6 +49,16 @@ type checker struct {
 	run        func(plan.Node) (bool, error)
 
 	good, bad []plan.Expr // the results of hasBadValues
+}
+
+// addValue adds value k of the tableQuery i to the parts that are checked.
+func (c *checker) addValue(i, k int) {
+	x := c.tableQueries[i].values[k]
+	if d := c.joins[i]; d != nil {
+		d.checked = append(d.checked, x)
+		return
+	}
+	c.conds = append(c.conds, regionCond{Expr: plan.BoolConst(true), uses: 1 << i, checked: []plan.Expr{x}})
 }
 
 // hasRows optimizes n, which has passed the rules before PushFilters, and runs it.
@@ -122,8 +137,14 @@ func (c *checker) mayStopBefore(x plan.Expr, at int) bool {
 // columns in order.
 func (c *checker) unmatched(n plan.Node, order []int, at int) plan.Node {
 	right, columns := c.leaf(at)
-	matches := c.tried(plan.And(c.joins[at].on, c.joins[at].test))
-	on := plan.Remap(matches, c.positions(slices.Concat(order, columns)))
+	var matches []plan.Expr
+	for _, e := range plan.Conjuncts(plan.And(c.joins[at].on, c.joins[at].test)) {
+		matches = append(matches, c.tried(e))
+		for _, x := range c.failingParts(e) { // COALESCE or IS NULL must not make a match of an error
+			matches = append(matches, &plan.Not{X: failsFor(x)})
+		}
+	}
+	on := plan.Remap(plan.And(matches...), c.positions(slices.Concat(order, columns)))
 	return &plan.Join{Kind: plan.Anti, Left: n, Right: right, On: on}
 }
 
@@ -166,7 +187,7 @@ func (c *checker) others(x plan.Expr, at int) (*region, relations) {
 	}
 	if d := c.joins[at]; d != nil {
 		known |= c.repeatable & (1 << at)
-		add(plan.And(d.on, d.test), known)
+		add(plan.And(d.on, trueOrNull(d.test)), known) // a test that is NULL changes the mark, too
 	}
 	return &r, known
 }
@@ -176,11 +197,26 @@ func (c *checker) trueOrFailing(cond plan.Expr) plan.Expr {
 	alternatives := []plan.Expr{c.tried(withoutRecheck(cond))}
 	for _, x := range c.failingParts(cond) {
 		if c.hasBadValues(x) {
-			fails := &plan.IsNull{X: try(&plan.IsNull{X: x})}
-			alternatives = append(alternatives, plan.And(c.mayFail(x), fails))
+			alternatives = append(alternatives, plan.And(c.mayFail(x), failsFor(x)))
 		}
 	}
 	return plan.Or(alternatives...)
+}
+
+// failsFor returns a condition that is true just where x fails.
+func failsFor(x plan.Expr) plan.Expr { return &plan.IsNull{X: try(&plan.IsNull{X: x})} }
+
+// trueOrNull returns a condition that is true where test, which may be nil, is true or NULL.
+func trueOrNull(test plan.Expr) plan.Expr {
+	var conds []plan.Expr
+	for _, e := range plan.Conjuncts(test) {
+		alternatives := []plan.Expr{e}
+		for _, x := range partsOf(e) {
+			alternatives = append(alternatives, &plan.IsNull{X: x})
+		}
+		conds = append(conds, plan.Or(alternatives...))
+	}
+	return plan.And(conds...)
 }
 
 // mayFail returns a condition that is true where x fails, and where a call in it is NULL. It takes

@@ -129,6 +129,12 @@ func checkedKeys(keys []failingKey) (checked []plan.Expr) {
 	return checked
 }
 
+// isRepeatable reports whether a plan of its own can compute relation i and its join once more.
+func (r *region) isRepeatable(i int) bool {
+	d := r.joins[i]
+	return canRunAgain(r.relations[i]) && (d == nil || canComputeAgain(d.on, d.test))
+}
+
 // canRunAgain reports whether a plan of its own can compute the rows of n once more.
 func canRunAgain(n plan.Node) bool {
 	return !plan.ReadsWorking(n) && !plan.AnyNode(n, func(n plan.Node) bool {
@@ -172,9 +178,27 @@ func (r *region) tried(e plan.Expr) plan.Expr {
 	case isRecheck(e) || !plan.CanFail(e):
 		return mapChildren(e, r.tried)
 	}
+	return checkedBy(r.check, e)
+}
+
+// checkedBy returns e with NULL in place of its errors, which it tells check.
+func checkedBy(check *plan.JoinCheck, e plan.Expr) plan.Expr {
 	c := try(e)
-	c.JoinCheck = r.check
+	c.JoinCheck = check
 	return c
+}
+
+// withoutCheck undoes checkedBy. It returns other expressions as they are.
+func withoutCheck(e plan.Expr) plan.Expr {
+	if isChecked(e) {
+		return e.(*plan.Call).Args[0]
+	}
+	return e
+}
+
+func isChecked(e plan.Expr) bool {
+	c, ok := e.(*plan.Call)
+	return ok && c.JoinCheck != nil
 }
 
 func try(e plan.Expr) *plan.Call { return plan.TypedCall(function.Try, plan.TypeOf(e), e) }

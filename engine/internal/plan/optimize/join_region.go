@@ -39,6 +39,8 @@ type region struct {
 	check  *plan.JoinCheck // for the conditions that can fail
 	isPart bool            // r is an unlifted view of another region, and has the check of that
 
+	tableQueries map[int]tableQuery // nil, except for CheckJoins: see addTableQuery
+
 	estimator *estimator
 }
 
@@ -118,7 +120,7 @@ func (r *region) add(n plan.Node, limit int) flattened {
 	}
 	room := limit - len(r.relations)
 	if room < 2 || !hasJoins(n) {
-		return r.addRelation(n)
+		return r.addLeaf(n, false)
 	}
 	if isProject && !r.lifts(p) {
 		return r.addRelation(n)
@@ -210,6 +212,16 @@ func withColumns(e plan.Expr, columns []plan.Expr) plan.Expr {
 	})
 }
 
+// addLeaf adds n as one relation. isPadded is as for addTableQuery.
+func (r *region) addLeaf(n plan.Node, isPadded bool) flattened {
+	if r.tableQueries != nil {
+		if q, ok := failingTableQuery(n); ok {
+			return r.addTableQuery(q, isPadded)
+		}
+	}
+	return r.addRelation(n)
+}
+
 func (r *region) addRelation(n plan.Node) flattened {
 	f := flattened{all: 1 << len(r.relations)}
 	r.relations = append(r.relations, n)
@@ -232,7 +244,7 @@ func (r *region) addDependent(j *plan.Join, limit int) flattened {
 		kept, other = other, kept
 	}
 	left := r.add(kept, limit-1)
-	at, right := len(r.relations), r.addRelation(other)
+	at, right := len(r.relations), r.addLeaf(other, j.KeepLeft || j.KeepRight)
 	both := slices.Concat(left.columns, right.columns)
 	if j.KeepRight {
 		both = slices.Concat(right.columns, left.columns)

@@ -48,12 +48,14 @@ func (s *estimator) orderRegion(n plan.Node, whole *plan.JoinCheck) *plan.Projec
 	check := cmp.Or(whole, &plan.JoinCheck{Joins: n})
 	r := newRegion(s)
 	columns, tree := s.chooseOrder(r, n, check)
-	if views := r.costlyViews(tree, tree.rows); views != nil {
+	// Beyond maxRelations, CheckJoins would not reach all joins of a region and of its views.
+	if views := r.costlyViews(tree, tree.rows); views != nil && countRelations(n) <= maxRelations {
 		r = newRegion(s)
 		r.unlifted = views
 		columns, tree = s.chooseOrder(r, n, check)
 	}
 	r.check, r.isPart = check, whole != nil
+	r.checkTableQueries(n)
 	top, order := r.build(tree)
 	at := r.positions(order)
 	for i, e := range columns {

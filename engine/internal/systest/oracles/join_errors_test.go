@@ -43,10 +43,15 @@ type modelExpr[T any] struct {
 	eval func([]dirtyRow) T
 }
 
+const computedColumns = "s::BIGINT AS s_value, t::BIGINT AS t_value, big + 1 AS big_value"
+
 // dirtyJoins makes random inner joins of tables with some bad values.
 type dirtyJoins struct {
 	*rand.Rand
-	tables [4][]dirtyRow
+	tables   [4][]dirtyRow
+	// computed has the relations of the query with computedColumns that no condition uses yet. From
+	// two uses, further conditions may follow, which the model lacks.
+	computed [5]bool
 }
 
 func (g *dirtyJoins) fill() (statements []string) {
@@ -75,6 +80,9 @@ func (g *dirtyJoins) operand(table int, mayFail bool) modelExpr[operand] {
 		col = 2 + g.IntN(3)
 	}
 	form := [...]string{"%s", "%s", "%s::BIGINT", "%s::BIGINT", "%s + 1"}[col]
+	if mayFail && g.computed[table] && g.IntN(2) == 0 {
+		form, g.computed[table] = "%s_value", false
+	}
 	return modelExpr[operand]{fmt.Sprintf(form, fmt.Sprintf("x%d.%s", table, dirtyColumns[col])), func(rows []dirtyRow) operand {
 		literal := rows[table][col]
 		n, _ := strconv.Atoi(strings.Trim(literal, "'"))
@@ -119,7 +127,16 @@ func (g *dirtyJoins) query() (sql string, tables []int, conds []modelExpr[verdic
 	var ids []string
 	for i := range 2 + g.IntN(4) {
 		tables, ids = append(tables, g.IntN(len(g.tables))), append(ids, fmt.Sprintf("x%d.id", i))
-		sql += fmt.Sprintf(" t%d x%d", tables[i], i)
+		from := fmt.Sprintf("t%d x%d", tables[i], i)
+		g.computed[i] = false
+		if g.IntN(4) == 0 {
+			c := g.filter(i)
+			from, conds = fmt.Sprintf("(FROM %s WHERE %s) x%d", from, c.sql, i), append(conds, c)
+		}
+		if g.computed[i] = g.IntN(4) == 0; g.computed[i] {
+			from = fmt.Sprintf("(SELECT *, %s FROM %s) x%d", computedColumns, from, i)
+		}
+		sql += " " + from
 		if i > 0 {
 			on := []modelExpr[verdict]{g.link(g.IntN(i), i)}
 			switch g.IntN(6) {

@@ -41,6 +41,115 @@ func TestALaterJoinKeepsABadValueFromAKey(t *testing.T) {
 	}
 }
 
+func TestAnErrorIsNoMatch(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e, tablesWithABadKey...)
+	const where = "SELECT count(*) FROM d JOIN d e USING (id) WHERE "
+	Expect(t, e, where+"EXISTS (FROM c WHERE coalesce(c.s::INT, 99) > e.id + 10) => error: 'bad' is not an INT")
+	Expect(t, e, where+"NOT EXISTS (FROM c WHERE nullif(c.s::INT + 10, e.id) IS NULL) => error: 'bad' is not an INT")
+}
+
+// The key of these joins is computed, so no runtime filter skips the bad row.
+func TestAJoinKeepsABadValueFromASubquery(t *testing.T) {
+	t.Parallel()
+	o := Options{Dialect: "duckdb"}
+	nodes := OpenNodes(t, 3, 2, o)
+	ForcePlans(nodes)
+	for _, e := range []*Engine{OpenEngine(t, o), nodes[0]} {
+		RunAll(t, e,
+			"CREATE TABLE c AS SELECT i AS id, IF(i = 9, 'bad', i::TEXT) s, IF(i = 2, 'odd', '1') t FROM range(10) r(i)",
+			"CREATE TABLE b AS SELECT i AS id FROM range(9) r(i)",
+			"CREATE VIEW large AS FROM c WHERE s::INT > 4",
+			"CREATE VIEW typed AS SELECT id, s::INT AS s, t::INT AS t, coalesce(s::INT, 7) AS z FROM c")
+		Expect(t, e, `
+			SELECT count(*) FROM large x JOIN b ON x.id + 0 * b.id = b.id => 4
+			SELECT count(*) FROM large x JOIN b ON x.id - 1 = b.id => error: 'bad'
+			SELECT count(x.id) FROM b LEFT JOIN large x ON x.id * 2 = b.id * 2 => 4
+			SELECT count(x.id) FROM b LEFT JOIN large x ON x.id - 1 = b.id => error: 'bad'
+			SELECT count(*) FROM large x LEFT JOIN b ON x.id * 2 = b.id => error: 'bad'
+			SELECT sum(s) FROM typed x JOIN b ON x.id * 2 = b.id * 2 => 36
+			SELECT sum(s) FROM typed x JOIN b ON x.id - 1 = b.id => error: 'bad'
+			SELECT s FROM typed x JOIN b ON x.id - 1 = b.id WHERE b.id = 8 LIMIT 1 => error: 'bad'
+			SELECT sum(s + t) FROM typed x JOIN b ON x.id * 2 = b.id * 2 => error: 'odd'
+			SELECT count(*) FROM typed x JOIN b ON x.s = b.id => error: 'bad'
+			SELECT count(*) FROM typed x JOIN b ON x.s = b.id JOIN b a ON x.id * 2 = a.id * 2 => 9
+			SELECT sum(x.s) FROM typed x JOIN typed y ON x.id * 2 = y.id * 2 - 2 => 36
+			SELECT sum(z), count(z) FROM b LEFT JOIN typed x ON x.id * 2 = b.id => 10 5
+			SELECT sum(z) FROM b LEFT JOIN typed x ON x.id - 1 = b.id => error: 'bad'
+			SELECT count(*) FROM (FROM c WHERE id > 'none'::INT) x JOIN b ON x.id * 2 = b.id => error: 'none'
+			CREATE TABLE copy AS SELECT s FROM typed x JOIN b ON x.id - 1 = b.id => error: 'bad'`)
+	}
+}
+
+// The row with the bad value has no key. If it passed the filter, NOT IN would be true for no row.
+func TestABadRowWithoutAKeyCountsForNotIn(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e, tablesWithABadKey...)
+	Expect(t, e, `
+		CREATE VIEW v AS SELECT nullif(id, 999) AS k, id % 3 AS g FROM c WHERE s::INT > 4
+		SELECT count(*) FROM d WHERE (id IN (SELECT k FROM v WHERE g = d.id % 3)) IS NULL => error: 'bad'
+		SELECT count(*) FROM d WHERE id NOT IN (SELECT k FROM v WHERE g = d.id % 3) => error: 'bad'`)
+}
+
+func TestACheckedSubquerySkipsChunks(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	Core(e).ChunkRows = 2
+	RunAll(t, e, "CREATE TABLE n AS SELECT IF(i = 9, 9223372036854775807, i) AS i FROM range(10) r(i)")
+	shown := Text(t, e, "EXPLAIN SELECT count(*) FROM (FROM n WHERE i + 1 < 2) x JOIN n ON x.i % 5 = n.i", false)
+	if !strings.Contains(shown, "NULL IF FAILS") || !strings.Contains(shown, "2 of 5 chunks") {
+		t.Errorf("want a checked filter on the first and the last chunk:\n%s", shown)
+	}
+}
+
+// Nodes run ahead of the query, but an error counts only if the query reads that far.
+func TestALimitSparesTheBadValuesOfLaterChunks(t *testing.T) {
+	t.Parallel()
+	e := OpenNodes(t, 3, 2, Options{Dialect: "duckdb", Threads: 1})[0]
+	Core(e).Trial.NoStages = true
+	Expect(t, e, `
+		CREATE TABLE c AS SELECT i AS id, IF(i = 199, 'bad', i::TEXT) AS s FROM range(200) r(i)
+		CREATE VIEW v AS SELECT s FROM (SELECT id, s::INT AS s FROM c) x JOIN range(1, 3) r(i) ON x.id // 170 = i
+		SELECT s FROM v LIMIT 1 => 170
+		SELECT s FROM v LIMIT 30 => error: 'bad'`)
+}
+
+// No join is left in these plans, which a lookup or a fold could run without a query.
+func TestAJoinWithAnEmptyTableLosesNoError(t *testing.T) {
+	t.Parallel()
+	o := Options{Dialect: "duckdb"}
+	const query = "SELECT v FROM (SELECT id, s::INT AS v FROM c) x ANTI JOIN (FROM c WHERE id > 99) y USING (id)"
+	for _, e := range []*Engine{OpenEngine(t, o), OpenNodes(t, 3, 2, o)[0]} {
+		RunAll(t, e, "CREATE TABLE c AS SELECT i AS id, IF(i = 9, 'bad', i::TEXT) AS s FROM range(10) r(i)",
+			"CREATE VIEW v AS "+query)
+		for range 3 {
+			Expect(t, e, query+" WHERE id = 9 => error: 'bad'")
+		}
+		_, err := FromTable(e, "v").CollectSet(t.Context(), "v")
+		if err == nil || !strings.Contains(err.Error(), "'bad'") {
+			t.Errorf("CollectSet: %v", err)
+		}
+	}
+}
+
+// The bad key is in the first join that fits a region of the view, but not that of the query.
+func TestAViewWithManyJoinsLosesNoError(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	view := "CREATE VIEW v AS SELECT x0.id, md5(x0.s) AS h FROM c x0"
+	for i := 1; i < 70; i++ {
+		key := "id"
+		if i == 7 {
+			key = "s::INT"
+		}
+		view += fmt.Sprintf(" JOIN c x%d ON x0.id = x%[1]d.%s", i, key)
+	}
+	RunAll(t, e, "CREATE TABLE c AS SELECT i AS id, IF(i = 2, 'bad', i::TEXT) AS s FROM range(3) r(i)", view)
+	Expect(t, e, "SELECT count(DISTINCT h) FROM v JOIN range(100000) r(i) ON v.id = i % 3 => error: 'bad'")
+}
+
 // A client that reads only the first row must not get one that lacks the bad value.
 func TestNoWrongRowComesBeforeTheErrorOfAKey(t *testing.T) {
 	t.Parallel()

@@ -127,15 +127,23 @@ func (t *Tally) SetPartial() {
 // Empty reports whether nothing is lost.
 func (t *Tally) Empty() bool { return t == nil || !t.some.Load() }
 
-// Has reports whether t has a loss of a column.
-func (t *Tally) Has(column string) bool {
+// Failure is no warning. By it, a part of a plan tells its query that an error was put off.
+var Failure = Loss{Column: "\x00failure", Rows: 1}
+
+// TakeWarnings is Take without Failure.
+func (t *Tally) TakeWarnings() []Loss {
+	return slices.DeleteFunc(t.Take(), func(l Loss) bool { return l.Column == Failure.Column })
+}
+
+// HasFailure reports whether t has Failure.
+func (t *Tally) HasFailure() bool {
 	if t.Empty() {
 		return false
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for at := range t.counts {
-		if at.column == column {
+		if at.column == Failure.Column {
 			return true
 		}
 	}
