@@ -79,6 +79,7 @@ func (w *worker) convert(v *vector) bool {
 		mayHaveNaN = mayHaveNaN || len(w.nulls) > 0 || w.kinds[j].IsNumber()
 	}
 	w.addLate(before)
+	w.watchVector()
 	if mayHaveNaN {
 		w.noteBareNaNs(v)
 	}
@@ -386,6 +387,10 @@ func (w *worker) typedAs(j int, t column.Type, text []byte, quoted bool) (column
 	if fit == misfits && quoted && w.rd.layout.Format == JSON && w.rd.schema.Typed[j] {
 		text, quoted = w.scanner.format.unescape(nil, text), false
 		v, fit = csvText{}.convert(text, false, t)
+		isZero := v.Valid && v.Type == column.Float && v.Float == 0
+		if isZero && w.seeksAltered(j) && isAltered(text, v) { // noteUnderflow leaves it to this
+			w.noteAltered(j, text)
+		}
 	}
 	if fit == misfits && t == column.Bool && w.digitsAreBools(j) {
 		return convert(text, quoted, column.Bool)
@@ -408,6 +413,9 @@ func (w *worker) unusual(j, row int, s, e uint32) column.Value {
 	quoted := text[0] == '"' && w.scanner.quoted(s, e)
 	if quoted {
 		text = text[1 : len(text)-1]
+	}
+	if w.repair {
+		text = repaired(text)
 	}
 	text, quoted = w.plainNumber(j, text, quoted)
 	castsFloats := w.converters[j] != nil && w.types[j] == column.Int

@@ -29,6 +29,9 @@ func (q *castQueue) clear() { q.rows, q.texts = q.rows[:0], q.texts[:0] }
 
 // newConverter returns the Converter of column j, or nil.
 func (rd *reader) newConverter(j int) readoptions.Converter {
+	if rd.hasTypeOfTable(j) {
+		return rd.newInsertConverter(j)
+	}
 	create, f := rd.o.SQL.Hooks.NewConverter, rd.schema.Fields[j]
 	if create == nil || !rd.schema.Typed[j] {
 		return nil
@@ -168,13 +171,13 @@ func (w *worker) castStrings(j int, text []byte, starts, ends []uint32) []byte {
 
 // castValue is value for a row that is read alone, with the cast.
 func (w *worker) castValue(j int, text []byte, quoted bool) (column.Value, fit) {
+	if w.repair {
+		text = repaired(text)
+	}
 	text, quoted = w.plainNumber(j, text, quoted)
 	v, fit := w.value(j, text, quoted)
 	if quoted && w.hasJSONValues(j) && !w.holdsNested(text) {
 		v.Str = `"` + string(text) + `"`
-	}
-	if w.repair {
-		v.Str = repaired(v.Str)
 	}
 	if v.Valid && w.seeksUnclearDate[j] {
 		w.noteUnclearDate(j, text)

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/eau2db/eau2/internal/files/fileformat"
 	"github.com/eau2db/eau2/internal/files/readoptions"
@@ -64,6 +65,10 @@ type Layout struct {
 	// SeeksEscape says that later rows of a CSV may show that a backslash escapes a quote.
 	SeeksEscape bool `json:",omitempty"`
 
+	// MatchesKeys says that chosen keys of JSON may have other spellings, except the OtherKeys.
+	MatchesKeys bool     `json:",omitempty"`
+	OtherKeys   []string `json:",omitempty"`
+
 	Doubts []string `json:",omitempty"` // warnings about the header of a CSV
 }
 
@@ -71,7 +76,10 @@ type Layout struct {
 func (l *Layout) format(maxRow int) format {
 	switch l.Format {
 	case CSV:
-		return csvText{delimiter: l.Delimiter, single: l.Width == 1 && !l.Comments, most: maxRow, comma: l.Comma}
+		return csvText{
+			delimiter: l.Delimiter, single: l.Width == 1 && !l.Comments, most: maxRow, comma: l.Comma,
+			repairs: l.repairs(),
+		}
 	case JSON:
 		return newJSONText(l)
 	}
@@ -158,6 +166,7 @@ func (rd *reader) detect(ctx context.Context) error {
 		if l.Spread = rd.spread || rd.o.Rows != "" || isMultiline(text); l.Spread {
 			rd.toStream()
 		}
+		rd.matchKeys(text)
 		return checkJSONForm(text, rd.o.SQL.InArray)
 	}
 	if l.Format == Any && (hasSoR(text) || len(bytes.TrimSpace(text)) == 0 || bytes.IndexByte(text, 0) >= 0) {
@@ -202,11 +211,11 @@ func (rd *reader) detectCSV(written []byte) error {
 func (rd *reader) findHeader(text []byte) {
 	l := rd.layout
 	from := linesEnd(text, rd.o.CSV.Skip)
-	if n := fenceLine(text[from:]); n > 0 {
-		from, l.Fenced = from+n, true
+	if !rd.o.readsLines() {
+		fence := fenceLine(text[from:])
+		_, n := separatorLine(text[from+fence:])
+		from, l.Fenced = from+fence+n, fence > 0
 	}
-	_, n := separatorLine(text[from:])
-	from += n
 	h := newHead(text[from:], l.Delimiter)
 	h.target = rd.target
 	h.skipped = bytes.Count(text[:from], []byte{'\n'})
@@ -232,6 +241,9 @@ func (rd *reader) findHeader(text []byte) {
 func (rd *reader) plain(text []byte) (_ []byte, doubts []string) {
 	rd.dialect = dialect{CSVOptions: rd.o.CSV, Fields: rd.o.SQL.Fields}
 	l, o := rd.layout, &rd.dialect
+	if !l.Encoded { // see Layout.repairs
+		o.Nulls = append(slices.Clip(o.Nulls), inWindows1252(append([]string{o.Null}, o.Nulls...))...)
+	}
 	if o.Separator != "" {
 		l.Delimiter = delimiterAfter(o.Separator)
 	}
@@ -241,9 +253,7 @@ func (rd *reader) plain(text []byte) (_ []byte, doubts []string) {
 		l.Delimiter, rest = cmp.Or(l.Delimiter, d), rest[n:]
 	}
 	if l.Delimiter == 0 {
-		guess := delimiterOf(rest, *o)
-		l.Delimiter, doubts = rd.delimiterFor(rest, guess)
-		rd.overruled = l.Delimiter != guess
+		l.Delimiter = rd.findDelimiter(rest)
 	}
 	if o.Separator == "" {
 		o.Separator = string([]byte{l.Delimiter})
@@ -333,8 +343,9 @@ func (rd *reader) headText(ctx context.Context) ([]byte, error) {
 	case err != nil:
 		return nil, fmt.Errorf("at byte %d: %w", n, err)
 	default:
-		if last := bytes.LastIndexByte(text, '\n'); last >= 0 {
-			text = text[:last+1]
+		// The first object of a JSON may be on the line that is cut.
+		if lines := text[:bytes.LastIndexByte(text, '\n')+1]; len(lines) > 0 && isJSON(lines) == isJSON(text) {
+			text = lines
 		}
 	}
 	return text, nil

@@ -90,7 +90,6 @@ func (s *sample) row(line []byte, offset int64, err error) (ok bool) {
 	}
 	s.rows++
 	if err == nil {
-		s.fieldCount = s.fieldCount.orWidth(len(s.fields))
 		err = s.fieldCount.check(s.fields)
 	}
 	if err == nil && s.visit != nil {
@@ -146,6 +145,9 @@ func (s *sample) widen(line []byte) error {
 
 // wider returns the type of column i, which is t so far, with a further value.
 func (s *sample) wider(i int, t column.Type, text []byte, v column.Value) column.Type {
+	if csv, _ := s.format.(csvText); csv.repairs && v.Type == column.String { // it may be an amount
+		text = repaired(text)
+	}
 	if s.format != sorFormat {
 		s.note(i, s.notesOf(i).with(text, v))
 	}
@@ -218,11 +220,6 @@ func (s *sample) rowBytes() int64 {
 
 // schema returns the fields of the table, and whether the caller gave the type of each.
 func (s *sample) schema(o *Options, l *Layout) (fields []column.Field, typed []bool, err error) {
-	if o.InOrder && l.Format != JSON {
-		if err := l.checkOrder(o.Columns); err != nil {
-			return nil, nil, err
-		}
-	}
 	if s.rows == 0 && len(l.Names)+len(o.Columns) == 0 {
 		l.Names = o.namesOfEmpty()
 	}
@@ -265,9 +262,8 @@ func (s *sample) schema(o *Options, l *Layout) (fields []column.Field, typed []b
 		if s.rows == 0 && l.Names != nil { // a query may use it as any type, also in SoR
 			fields[i].Type = column.String
 		}
-		isText := o.AllText || o.insertsAsText(i, l.Names)
-		if isText || o.notesOf(i)&(hasText|hasTextNumber) != 0 {
-			fields[i].Type, typed[i] = column.String, isText
+		if o.AllText || o.notesOf(i)&(hasText|hasTextNumber) != 0 {
+			fields[i].Type, typed[i] = column.String, o.AllText
 		}
 		if i >= len(o.Columns) {
 			continue
@@ -325,18 +321,6 @@ func namesOf(fields []column.Field) string {
 // is BOOL.
 func (s *sample) empty(i int) bool {
 	return s.format != sorFormat && (i >= len(s.types) || s.types[i] == column.Bool && (i >= len(s.words) || !s.words[i]))
-}
-
-// checkOrder returns an error if the header has a column at another position than columns.
-func (l *Layout) checkOrder(columns []Column) error {
-	for i, c := range columns {
-		if at := slices.Index(l.Names, c.Name); at >= 0 && at != i {
-			return fmt.Errorf("column %s is number %d in the file and number %d in the table. The file has %s; INSERT INTO … "+
-				"(column, …) SELECT … FROM the file puts each in its place",
-				c.Name, at+1, i+1, strings.Join(l.Names, ", "))
-		}
-	}
-	return nil
 }
 
 // noGoodRow returns the error for a text whose first rows, or all, are malformed.

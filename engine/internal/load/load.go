@@ -121,6 +121,7 @@ func (l *Loader) Load(
 		}
 		return t.ChunkStats(chunk, col)
 	})...)
+	warnings = append(warnings, widenedColumns(w, t.Chunks(), t.ChunkStats)...)
 	for _, text := range o.conformer.Warnings() {
 		warnings = append(warnings, in.Name+": column "+text)
 	}
@@ -267,5 +268,6 @@ func (l *Loader) readOptions(ctx context.Context, o Options) sor.Options {
 	o.Threads, o.ChunkRows, o.Temp = l.Runner.ThreadsFor(ctx), l.ChunkRows, l.Dir
 	o.Memory = l.Runner.Memory.Capped(exec.MemoryOf(ctx, nil).Caps()).For(ctx)
 	o.ForTable, o.SQL.Hooks.NewFit = true, l.fitsIn(o.SQL.Casts.Dialect)
+	o.SQL.Hooks.NewInsertConverter = l.insertConverters(o.Options)
 	return conform.WithConverters(l.BindCast, o.Options)
 }

@@ -2,6 +2,9 @@ package readoptions
 
 import "fmt"
 
+// NoSeparator is a separator of characters that Unicode bars from text, so a line is one field.
+const NoSeparator = "\uffff\ufffe"
+
 // Choice is the value of an option that is true or false, and that does something else by default.
 type Choice uint8
 
@@ -63,7 +66,7 @@ type Options struct {
 	JSON    JSON    `json:",omitzero"`
 	Parquet Parquet `json:",omitzero"`
 
-	// Padding says whether a row of CSV or SoR may have fewer or more fields than there are columns. With
+	// Padding says whether a row of a CSV may have fewer or more fields than there are columns. With
 	// Yes, further fields make further columns. With No such a row is malformed. By default it is
 	// padded with NULLs, or cut with a warning.
 	Padding Choice
@@ -80,8 +83,12 @@ type Options struct {
 
 	// Destination is set by LOAD and COPY into an existing table, and by INSERT … FROM a file.
 	Destination Destination `json:",omitzero"`
+	Insert      Insert      `json:",omitzero"`
 	// ByName says that the file has chosen these columns.
 	ByName bool `json:",omitzero"`
+	// Order, if not nil, has the names in the header of the file, in the order in which its columns
+	// fill those of the table.
+	Order []string `json:"-"`
 
 	Casts   Casts         `json:",omitzero"`
 	Rejects RejectOptions `json:",omitzero"`
@@ -121,7 +128,7 @@ func (o *Options) NeedsJSON() bool { return o.JSON != JSON{} }
 func (o *Options) NeedsOneReader() bool {
 	changesRows := o.ChecksFields() || o.MaxRow != 0
 	changesValues := o.NeedsCSV() || o.NeedsJSON() || o.Thousands
-	return changesRows || changesValues
+	return changesRows || changesValues || o.Insert.needsOneReader()
 }
 
 // String returns a text that differs for different options. The keys of caches need that, and the

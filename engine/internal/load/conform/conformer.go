@@ -46,6 +46,7 @@ type Conformer struct {
 	lacks func(col int) bool // the column does not come from that file
 
 	unchanged map[int]bool          // see SetUnchanged
+	converted []int                 // see SetConverted
 	widths    map[int]*sqltype.Tree // the full types of the nested columns that a query has made
 
 	mu       sync.Mutex
@@ -183,12 +184,18 @@ func (c *Conformer) mayChange(col int, a *column.Array) bool {
 func (c *Conformer) column(col int, a *column.Array, s readoptions.Spelling, isAdmitted bool) (_ *column.Array, err error) {
 	t, from := c.Type(col), sqltype.NewType(a.Type, c.from.At(col))
 	if t.Of.IsTime() && a.Type == t.Storage {
-		return c.dateColumn(col, a, s, isAdmitted)
+		return c.dateColumn(col, a, s, isAdmitted || c.IsConverted(col))
+	}
+	if t.Of == column.Time && c.crossesZone(col) {
+		if a, err = c.acrossZone(col, a); err != nil {
+			return nil, err
+		}
 	}
 	if t.Of == column.Amount && from.Of == column.NoKind && a.Type == column.String {
 		from.Kind = otherSeparator(a, s, t.Point)
 	}
-	if !isAdmitted {
+	hasItsShape := c.IsConverted(col) && t.IsNested() && c.shapes[col] == nil
+	if !isAdmitted && !hasItsShape {
 		if rule := c.ruleOf(col); rule.mayChange(a, from) {
 			a, err = rule.admitArray(a, from, &c.losses)
 		}
@@ -208,7 +215,9 @@ func (c *Conformer) ruleOf(col int) *Rule {
 	if c.hasZone(col) && !c.hasTypedTimes(col) {
 		of.Zone = c.zone
 	}
-	return NewRule(of)
+	r := NewRule(of)
+	r.followsFile = c.IsConverted(col)
+	return r
 }
 
 // AddDict gives a column with codes its dictionary so far. It reports false if there is none, as
@@ -334,7 +343,7 @@ func (c *Conformer) Declare(declared []sqltype.Declaration, others ...*Conformer
 	return declared, nil
 }
 
-// Result is what the conformer of a part has found. See conformer for the fields.
+// Result is what the Conformer of a part has found. See there for the fields.
 type Result struct {
 	Losses           []loss.Loss
 	Shapes           map[int][]byte
@@ -343,7 +352,7 @@ type Result struct {
 	Admitted         []bool       `json:",omitempty"`
 }
 
-// Result returns what c has found, for add.
+// Result returns what c has found, for Add.
 func (c *Conformer) Result() *Result {
 	if c == nil {
 		return nil
@@ -383,5 +392,17 @@ func (c *Conformer) Warnings() []string {
 		return nil
 	}
 	c.countUnclear()
-	return c.losses.Warnings()
+	warnings := c.losses.Warnings()
+	for col, f := range c.Columns {
+		if c.wider[col] {
+			warnings = append(warnings, WarnOfWidening(f.Name, c.Type(col).AsDeclared(c.w.Declared(col).Name)))
+		}
+	}
+	return warnings
+}
+
+// WarnOfWidening returns the warning about a column that had the type t from a query.
+func WarnOfWidening(name string, t sqltype.Type) string {
+	return fmt.Sprintf("%s: a value does not fit the type %s, so its integers are now BIGINT; "+
+		"after ALTER COLUMN … TYPE, a strict table refuses such values", name, t.NameIn(sqltype.AllDialects))
 }

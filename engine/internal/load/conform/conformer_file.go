@@ -1,6 +1,8 @@
 package conform
 
 import (
+	"slices"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -82,3 +84,14 @@ func (c *Conformer) Restart() {
 	clear(c.guessed)
 	clear(c.unclear)
 }
+
+// SetConverted says that the values of a column come from a query, but that a Converter has read
+// them from a file, and has warned. c may be nil.
+func (c *Conformer) SetConverted(col int) {
+	if c != nil && TakesCasts(c.Kinds.At(col)) {
+		c.converted = append(c.converted, col)
+	}
+}
+
+// IsConverted reports whether SetConverted has named a column. c may be nil.
+func (c *Conformer) IsConverted(col int) bool { return c != nil && slices.Contains(c.converted, col) }
