@@ -119,9 +119,9 @@ func (r *region) addTableQuery(q tableQuery, isPadded bool) flattened {
 	lifted := func(es []plan.Expr) []plan.Expr {
 		es = substituteAll(es, f.columns)
 		for i, e := range es {
-			if t := e.Type(); isPadded && isComputed(e) {
-				null := &plan.Const{Value: column.Null(t)}
-				es[i] = &plan.Case{Whens: []plan.When{{Cond: exists, Then: e}}, Else: null, T: t}
+			if isPadded && isComputed(e) {
+				null := &plan.Const{Value: column.Null(e.Type())}
+				es[i] = &plan.Case{Whens: []plan.When{{Cond: exists, Then: e}}, Else: null, T: e.Type()}
 			}
 		}
 		return es
