@@ -7,19 +7,31 @@ import "slices"
 
 // notNullColumns returns the positions of these columns.
 func (rd *reader) notNullColumns() (cols []int) {
-	if !rd.o.SQL.Casts.Into.Exists() {
+	if !rd.o.SQL.Casts.Into.Exists() && !rd.o.SQL.Insert.IsWhole {
 		return nil
 	}
 	notNull := map[string]bool{}
 	for _, c := range rd.o.SQL.Destination {
 		notNull[c.Name] = c.NotNull
 	}
-	for j, f := range rd.schema.Fields {
-		if notNull[f.Name] && !slices.Contains(rd.files.places, j) {
+	for j := range rd.schema.Fields {
+		if notNull[rd.nameInDestination(j)] && !slices.Contains(rd.files.places, j) {
 			cols = append(cols, j)
 		}
 	}
 	return cols
+}
+
+// nameInDestination returns the name of the table's column that column j fills, or "".
+func (rd *reader) nameInDestination(j int) string {
+	switch inserted := rd.insertion.columns; {
+	case inserted == nil:
+		return rd.schema.Fields[j].Name
+	case inserted[j] == nil:
+		return ""
+	default:
+		return inserted[j].Name
+	}
 }
 
 // noteNulls looks at the n rows that were just added. at returns the position of one in the block.
@@ -30,7 +42,7 @@ func (w *worker) noteNulls(n int, at func(row int) int) {
 		row := w.builders[j].FirstNull() - (rows - n)
 		if row >= 0 {
 			w.current = at(row)
-			w.tally.findings.AddNull(w.rd.schema.Fields[j].Name, w.place())
+			w.tally.findings.AddNull(w.rd.nameInDestination(j), w.place())
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/types/decimal"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/internal/types/times"
 )
@@ -59,6 +60,8 @@ func (rd *reader) newWatch(j int, c *readoptions.Inserted) (w watch) {
 		w = watch{effect: readoptions.Shifted, differs: hasOtherOffset(casts.Zone, to), ofTimes: true}
 	case to.RoundsDigits() && own == column.Float:
 		w = watch{effect: readoptions.LostDigits, differs: losesDigits(to)}
+	case to.Storage == column.Int && own == column.Float:
+		w = watch{effect: readoptions.LostDigits, differs: losesDigits(sqltype.WideNumbers(decimal.MaxDigits, 0))}
 	}
 	if in.IsWhole && in.Into == readoptions.StrictTable && isFreeText(to) {
 		w.limits = &targetColumn{name: c.Name, typ: to}

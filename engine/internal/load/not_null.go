@@ -22,15 +22,7 @@ func withPlaceOfNull(err error, r *sor.Report, file, table string) error {
 	if r == nil || sqlstate.Of(err) != sqlstate.NotNullViolation {
 		return err
 	}
-	var name string
-	var first readoptions.Place
-	for _, f := range r.Fields {
-		at, ok := r.SQL.Nulls[f.Name]
-		order := cmp.Or(cmp.Compare(at.File, first.File), cmp.Compare(at.Line, first.Line), int(at.Offset-first.Offset))
-		if ok && (name == "" || order < 0) {
-			name, first = f.Name, at
-		}
-	}
+	name, first := r.SQL.FirstNull()
 	if name == "" { // the file has no such column
 		return fmt.Errorf("%s: %w", file, err)
 	}

@@ -14,14 +14,16 @@ import (
 
 const firstBadValue = "the first bad value is in "
 
-// withPlaceInFile adds a file and a line to the error of an INSERT about a value or its type.
+// withPlaceInFile adds a file and a line to the error of an INSERT about a value, or its absence.
 func (s *statement) withPlaceInFile(err error) error {
 	const dataException = "22"
-	code := sqlstate.Of(err)
-	if !strings.HasPrefix(code, dataException) && code != sqlstate.DatatypeMismatch {
-		return err
+	var place string
+	switch code := sqlstate.Of(err); {
+	case strings.HasPrefix(code, dataException), code == sqlstate.DatatypeMismatch:
+		place = objstore.Redact(s.planner.tables.files.FirstUnfit())
+	case code == sqlstate.NotNullViolation:
+		place = objstore.Redact(s.planner.tables.files.FirstNull())
 	}
-	place := objstore.Redact(s.planner.tables.files.FirstUnfit())
 	if place == "" {
 		return err
 	}

@@ -1,6 +1,8 @@
 package readoptions
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -105,6 +107,18 @@ func (f *Findings) AddNull(column string, at Place) {
 	if _, known := f.Nulls[column]; !known {
 		f.Nulls[column] = at
 	}
+}
+
+// FirstNull returns the earliest of the Nulls. Without one, column is "".
+func (f *Findings) FirstNull() (column string, first Place) {
+	for _, name := range slices.Sorted(maps.Keys(f.Nulls)) {
+		at := f.Nulls[name]
+		order := cmp.Or(cmp.Compare(at.File, first.File), cmp.Compare(at.Line, first.Line), int(at.Offset-first.Offset))
+		if column == "" || order < 0 {
+			column, first = name, at
+		}
+	}
+	return column, first
 }
 
 // After returns the place that p has if some more lines come before it.

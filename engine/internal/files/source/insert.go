@@ -63,6 +63,18 @@ func (s *Files) FirstUnfit() string {
 	return ""
 }
 
+// FirstNull describes the first NULL of a text file that the table of an INSERT refuses, or
+// returns "".
+func (s *Files) FirstNull() string {
+	for _, f := range s.files {
+		found := f.findings()
+		if name, at := found.FirstNull(); name != "" && f.redactedName == "" {
+			return fmt.Sprintf("%s:%d: column %s", cmp.Or(at.File, f.name()), at.Line, name)
+		}
+	}
+	return ""
+}
+
 // insertsPipe reports whether an INSERT may give the types of its table to a single pipe.
 func (f fileSet) insertsPipe(stamp sor.Stamp) bool {
 	return !stamp.Regular && f.loadOptions().SQL.Insert.Columns != nil && len(sor.Files(f.path)) == 1

@@ -89,6 +89,20 @@ func TestABadValueOfAnInsertedFileHasItsLine(t *testing.T) {
 		INSERT INTO t FROM '`+writeWithOddLine(t, "2024-01-05", "soon")+`' => warning: f.csv:1502: column v`)
 }
 
+func TestANullOfAnInsertedFileHasItsLine(t *testing.T) {
+	for _, c := range []struct{ typ, usual string }{{"INT", "5"}, {"DATE", "2024-01-05"}, {"TEXT", "abc"}} {
+		Expect(t, OpenEngine(t, Options{Dialect: "duckdb"}), `
+			CREATE TABLE t (n INT, w `+c.typ+` NOT NULL)
+			INSERT INTO t FROM '`+writeWithOddLine(t, c.usual, "")+`' => error: f.csv:1502: column w`)
+	}
+}
+
+func TestAnInsertWarnsOfAnIntegerThatItReadsAsADouble(t *testing.T) {
+	Expect(t, OpenEngine(t, Options{Dialect: "postgres"}), `
+		CREATE TABLE t (id INT, v BIGINT)
+		INSERT INTO t SELECT * FROM '`+writeWithOddLine(t, "5.0", "9007199254740993.0")+`' => warning: f.csv:1502: column v`)
+}
+
 func TestUnreadColumnsUseUpNoLinesOfWarnings(t *testing.T) {
 	text := "a,b\n" + strings.Repeat("x,1\n", 50) + strings.Repeat("1,1\n", 20_000) + "1,y\n1,z\n\"1\n"
 	e := amongFiles(t, map[string]string{"f.csv": text})
