@@ -26,10 +26,14 @@ var (
 	// ISO returns a time that needs an order of day and month as one that needs none.
 	ISO = ofKind("ISO TIME", func(k sqltype.Kind, texts []string, out *vector.Vec) error {
 		return eachString(out, func(dst []byte, i int) ([]byte, error) {
-			if t, ok := k.Time(texts[i]); ok {
+			switch t, ok := k.Time(texts[i]); {
+			case !ok:
+				return append(dst, texts[i]...), nil
+			case t.Nano%1000 != 0:
+				return times.Full.Append(dst, t), nil
+			default:
 				return dateTimeOf(t).append(dst), nil
 			}
-			return append(dst, texts[i]...), nil
 		})
 	})
 )

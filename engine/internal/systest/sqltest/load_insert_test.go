@@ -255,6 +255,15 @@ func TestInsertWarnsOnlyIfTheTypeOfAFileChangesAValue(t *testing.T) {
 	}
 }
 
+func TestInsertKeepsTheNanosecondsOfATimeThatItRewrites(t *testing.T) {
+	file := writeWithOddLine(t, "30/12/2023 10:00:00", "31/12/2023 10:00:00.1234567")
+	Expect(t, OpenEngine(t, Options{}), `
+		CREATE TABLE t (id INT, v TIMESTAMP)
+		INSERT INTO t VALUES (0, '2024-01-01 10:00:00')
+		INSERT INTO t FROM '`+file+`'
+		SELECT v FROM t WHERE id = 2 => 2023-12-31 10:00:00.1234567`)
+}
+
 func TestTheTypesOfOneInsertDoNotStayWithStandardInput(t *testing.T) {
 	r, w, err := os.Pipe()
 	if err != nil {
