@@ -4,13 +4,17 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -66,6 +70,54 @@ func (c *columnCopy) cast(
 		}
 	}
 	return to.Finish(), ctx.Err()
+}
+
+// withPlaceOfOverflow adds a file and a row to the error of a commit about a number that is out of
+// range. The commit has found it by statistics, so the columns with numbers are read again.
+func (c *columnCopy) withPlaceOfOverflow(ctx context.Context, err error, file string) error {
+	for i, col := range c.cols {
+		at := c.o.subset.column(i)
+		to := sqltype.NewType(c.w.Fields()[at].Type, c.w.Kinds().At(at)).AsDeclared(c.w.Declared(at).Name)
+		isNamed := strings.Contains(err.Error(), "column "+c.report.Fields[i].Name+" ")
+		for chunk := 0; chunk < c.r.Chunks() && isNamed; chunk++ {
+			b := column.NewBuilder(c.r.Fields()[col].Type, nil)
+			if c.r.ReadColumn(ctx, chunk, col, b) != nil {
+				break
+			}
+			if row := firstOverflow(b.Finish().Texts(), to); row >= 0 {
+				p := c.placeOf(chunk, readoptions.Place{Line: int64(row) + 1}, nil)
+				return fmt.Errorf("%s: row %d: %w", cmp.Or(p.File, file), p.Line, err)
+			}
+		}
+	}
+	return fmt.Errorf("%s: %w", file, err)
+}
+
+// firstOverflow returns the first row whose number is outside the range of a type, or -1.
+func firstOverflow(a *column.Array, to sqltype.Type) int {
+	for row := range a.N {
+		v := a.Value(row)
+		if v.Valid && v.Type == column.Float && to.Storage == column.Int {
+			v = column.IntValue(int64(math.Round(v.Float)))
+		} else if v.Valid && v.Type == column.Int && to.Storage != column.Int {
+			v = column.FloatValue(float64(v.Int))
+		}
+		if v.Valid && to.Overflows(v) {
+			return row
+		}
+	}
+	return -1
+}
+
+// placeOf returns the place in its file of a row of a chunk, from which some rows were dropped.
+func (c *columnCopy) placeOf(chunk int, p readoptions.Place, dropped []int) readoptions.Place {
+	for _, row := range dropped {
+		if int64(row) < p.Line {
+			p.Line++
+		}
+	}
+	file, before := format.PlaceOf(c.r, chunk)
+	return readoptions.Place{File: file, Line: before + p.Line, Offset: noOffset}
 }
 
 // maxProblems is the number of problems that a sor.Report describes.

@@ -20,6 +20,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/files/fileset"
 	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/types/shapes"
 	"github.com/eau2db/eau2/internal/types/sqltype"
@@ -146,7 +147,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		done := float64(rows) / float64(report.Rows)
 		progress(exec.Progress{Statement: "LOAD", Bytes: int64(done * float64(report.Bytes)), Total: report.Bytes, Rows: rows, Elapsed: time.Since(start)})
 	}
-	c.nulls = make([]nullCell, r.Chunks())
+	c.nulls, c.changes = make([]nullCell, r.Chunks()), make([]readoptions.Findings, r.Chunks())
 	var lost loss.Tally
 	g, gctx := task.WithContext(loss.With(ctx, &lost))
 	for range min(max(r.Chunks(), 1), l.Runner.ThreadsFor(ctx)) {
@@ -156,9 +157,15 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		return fail(err)
 	}
 	c.reportNull()
+	for _, found := range c.changes {
+		report.SQL.Add(found, 0)
+	}
 	report.Rows -= report.Dropped
 	report.Sheets = slices.Concat(report.Sheets, lost.Warnings())
 	t, err := commit(ctx, w, report, dictionaries(c.dicts), o)
+	if sqlstate.Of(err) == sqlstate.NumericValueOutOfRange && o.appends {
+		err = c.withPlaceOfOverflow(ctx, err, from.Name)
+	}
 	return report, t, err
 }
 
@@ -182,6 +189,7 @@ type columnCopy struct {
 	numbers   []*columnfile.NumberColumn // nil for columns without one
 	dicts     []*column.DictBuilder      // nil for columns without strings
 	nulls     []nullCell                 // one for each chunk
+	changes   []readoptions.Findings     // those of the conformer, for each chunk
 	w         *cluster.Writer
 	progress  func(rows int64)
 	next      atomic.Int64
@@ -239,7 +247,8 @@ func (c *columnCopy) run(ctx context.Context) error {
 				arrays[i] = c.withoutRows(*arrays[i], i, dropped, builders[i])
 			}
 			read := sor.Chunk{Seq: seq, Arrays: arrays, Shapes: c.shapes, Dicts: c.dicts, Admitted: c.admitted}
-			err = writeChunk(ctx, c.w, c.conformer, c.o.subset, read)
+			err = writeChunk(ctx, c.w, c.conformer, c.o.subset, read, &c.changes[chunk])
+			c.changes[chunk].MapPlaces(func(p readoptions.Place) readoptions.Place { return c.placeOf(chunk, p, dropped) })
 		}
 		if err != nil {
 			return err

@@ -187,7 +187,9 @@ func (l *Loader) readText(ctx context.Context, w *cluster.Writer, in *sor.Input,
 		}
 		return w.Restart(ctx)
 	}
-	report, dicts, err := in.Read(ctx, so, func(c sor.Chunk) error { return writeChunk(ctx, w, o.conformer, o.subset, c) })
+	report, dicts, err := in.Read(ctx, so, func(c sor.Chunk) error {
+		return writeChunk(ctx, w, o.conformer, o.subset, c, nil)
+	})
 	if err != nil {
 		return nil, nil, fileset.Wrap("load", from.Name, err)
 	}
@@ -204,10 +206,13 @@ func (l *Loader) readText(ctx context.Context, w *cluster.Writer, in *sor.Input,
 	return report, t, err
 }
 
-// writeChunk converts a chunk of a file for its table, and writes it.
-func writeChunk(ctx context.Context, w *cluster.Writer, c *conform.Conformer, s *Subset, chunk sor.Chunk) error {
+// writeChunk converts a chunk of a file for its table, and writes it. For found, see
+// Conformer.FileChunk.
+func writeChunk(
+	ctx context.Context, w *cluster.Writer, c *conform.Conformer, s *Subset, chunk sor.Chunk, found *readoptions.Findings,
+) error {
 	chunk = s.widen(chunk)
-	arrays, err := c.FileChunk(chunk)
+	arrays, err := c.FileChunk(chunk, found)
 	if err != nil {
 		return err
 	}

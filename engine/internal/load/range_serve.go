@@ -84,7 +84,7 @@ func (q *rangeRequest) readDealt(
 	o.SQL.Hooks.Hand = &readoptions.Hand{Setup: q.Setup, Next: p.fetchText, Parsed: parsed}
 	report, dicts, err := in.Read(ctx, o, func(chunk sor.Chunk) error {
 		c := conform.NewForFile(w, &o, (*Subset)(nil).lacks)
-		err := writeChunk(ctx, w, c, nil, chunk)
+		err := writeChunk(ctx, w, c, nil, chunk, nil)
 		mu.Lock()
 		defer mu.Unlock()
 		runs[chunk.Seq].Conformed = c.Result()

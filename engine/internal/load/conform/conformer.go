@@ -131,10 +131,10 @@ func (c *Conformer) MayWiden() bool { return c != nil && len(c.shapes) > 0 }
 // Chunk returns the columns of a chunk as the table takes them. dicts has the dictionaries of those
 // with codes.
 func (c *Conformer) Chunk(arrays []*column.Array, dicts []*column.DictBuilder) ([]*column.Array, error) {
-	return c.chunk(sor.Chunk{Arrays: arrays, Dicts: dicts})
+	return c.chunk(sor.Chunk{Arrays: arrays, Dicts: dicts}, nil)
 }
 
-func (c *Conformer) chunk(given sor.Chunk) ([]*column.Array, error) {
+func (c *Conformer) chunk(given sor.Chunk, found *readoptions.Findings) ([]*column.Array, error) {
 	if c == nil || len(given.Arrays) != len(c.Columns) {
 		return given.Arrays, nil
 	}
@@ -144,7 +144,7 @@ func (c *Conformer) chunk(given sor.Chunk) ([]*column.Array, error) {
 		if !c.mayChange(col, &a) || !AddDict(&a, col, given.Dicts) {
 			continue
 		}
-		stored, err := c.column(col, &a, at(given.Spellings, col), at(given.Admitted, col))
+		stored, err := c.column(col, &a, at(given.Spellings, col), at(given.Admitted, col), found)
 		if err != nil {
 			return nil, err
 		} else if stored != &a {
@@ -180,11 +180,14 @@ func (c *Conformer) mayChange(col int, a *column.Array) bool {
 }
 
 // column returns what the table stores for a, which may be a itself. s is the spelling of a text
-// file; without one the array's own values decide. isAdmitted is the mark of its reader.
-func (c *Conformer) column(col int, a *column.Array, s readoptions.Spelling, isAdmitted bool) (_ *column.Array, err error) {
+// file; without one the array's own values decide. isAdmitted is the mark of its reader. For
+// found, see FileChunk.
+func (c *Conformer) column(
+	col int, a *column.Array, s readoptions.Spelling, isAdmitted bool, found *readoptions.Findings,
+) (_ *column.Array, err error) {
 	t, from := c.Type(col), sqltype.NewType(a.Type, c.from.At(col))
 	if t.Of.IsTime() && a.Type == t.Storage {
-		return c.dateColumn(col, a, s, isAdmitted || c.IsConverted(col))
+		return c.dateColumn(col, a, s, isAdmitted || c.IsConverted(col), found)
 	}
 	if t.Of == column.Time && c.crossesZone(col) {
 		if a, err = c.acrossZone(col, a); err != nil {
@@ -196,7 +199,7 @@ func (c *Conformer) column(col int, a *column.Array, s readoptions.Spelling, isA
 	}
 	if !isAdmitted {
 		if rule := c.ruleOf(col); rule.mayChange(a, from) {
-			a, err = rule.admitArray(a, from, &c.losses)
+			a, err = rule.admitArray(a, from, &c.losses, found)
 		}
 	}
 	if err != nil || c.shapes[col] == nil {

@@ -18,7 +18,7 @@ import (
 // dateColumn is column for dates and timestamps. Those that a reader has admitted still need their
 // zone, and their Rule if only now their order of day and month is known.
 func (c *Conformer) dateColumn(
-	col int, a *column.Array, s readoptions.Spelling, isAdmitted bool,
+	col int, a *column.Array, s readoptions.Spelling, isAdmitted bool, found *readoptions.Findings,
 ) (_ *column.Array, err error) {
 	if c.crossesZone(col) {
 		if a, err = c.acrossZone(col, a); err != nil {
@@ -39,7 +39,7 @@ func (c *Conformer) dateColumn(
 	rule, from := c.ruleOf(col), textIn(order)
 	isISO := n.Unit != 0 && !slices.ContainsFunc(n.Forms, times.Form.Verbatim)
 	if isDone := isAdmitted && isISO && !rule.readsInZone(n); !isDone && rule.mayChange(a, from) {
-		a, err = rule.admitArray(a, from, &c.losses)
+		a, err = rule.admitArray(a, from, &c.losses, found)
 	}
 	own := c.Kinds[col].Order
 	hasOtherOrder := order|n.Orders|own != own || own == 0 && n.NeedOrder > 0

@@ -50,12 +50,13 @@ func (c *Conformer) ExpectColumns(to sqltype.Schema, from map[int]sqltype.Kind) 
 	c.casts = true
 }
 
-// FileChunk is Chunk for a chunk of a file, with its spellings and its marks.
-func (c *Conformer) FileChunk(chunk sor.Chunk) ([]*column.Array, error) {
+// FileChunk is Chunk for a chunk of a file, with its spellings and its marks. Unless found is
+// nil, it gets the changes of values, with their rows in the chunk, and Warnings leaves them out.
+func (c *Conformer) FileChunk(chunk sor.Chunk, found *readoptions.Findings) ([]*column.Array, error) {
 	if c != nil {
 		c.noteMarks(chunk.Admitted)
 	}
-	return c.chunk(chunk)
+	return c.chunk(chunk, found)
 }
 
 func (c *Conformer) noteMarks(marks []bool) {

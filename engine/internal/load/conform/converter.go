@@ -73,7 +73,7 @@ func NewConverter(bind BindCast, o *sor.Options, name string, storage column.Typ
 			Name: name, Type: to, Widens: declared.Widens, IsStrict: c.Into == readoptions.StrictTable,
 			HasPolicy: c.HasPolicy, Zone: ZoneOf(c.Casts), Dates: c.order,
 		})
-		c.rule.isForFile, c.rule.effects = true, make([]string, reasons)
+		c.rule.isForFile = true
 	case c.Into == readoptions.NewTable:
 		if !c.HasPolicy && c.hasParts() {
 			c.to = to.Base() // the table has no widths for the parts

@@ -41,9 +41,9 @@ type Zone struct {
 // Rule decides what one column stores for new values. It is for one goroutine.
 type Rule struct {
 	Column
-	base     sqltype.Type // Type without its domains
-	effects  []string     // by Reason; only for a file
-	greatest string       // see unsignedLimit
+	base     sqltype.Type    // Type without its domains
+	effects  [reasons]string // see effectOf
+	greatest string          // see unsignedLimit
 	// isForFile says that the Rule refuses values itself, and that their instants must keep their
 	// meaning when the Conformer reads them in the zone.
 	isForFile bool

@@ -5,6 +5,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/types/jsontext"
 	"github.com/eau2db/eau2/internal/types/shapes"
 	"github.com/eau2db/eau2/internal/types/sqltype"
@@ -51,11 +52,18 @@ func (r *Rule) readsInZone(n *times.Notes) bool {
 	return s == nil || !r.texts.ReadsAsIs(s, r.base.Kind)
 }
 
-// admitArray is Admit for an array. It counts the losses in a Tally.
-func (r *Rule) admitArray(a *column.Array, from sqltype.Type, losses *loss.Tally) (*column.Array, error) {
+// admitArray is Admit for an array. It counts the losses in a Tally, or with their rows in found,
+// unless that is nil.
+func (r *Rule) admitArray(
+	a *column.Array, from sqltype.Type, losses *loss.Tally, found *readoptions.Findings,
+) (*column.Array, error) {
 	return rebuild(a, r.base, func(v *vector.Vec, to *column.Builder) error {
 		stored, verdicts, err := r.Admit(v, from)
 		if err == nil {
+			if found != nil {
+				r.place(found, to.Len(), verdicts)
+				verdicts = nil
+			}
 			r.count(losses, verdicts)
 			stored.AppendTo(to, 0, stored.Len())
 		}

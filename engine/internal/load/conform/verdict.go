@@ -70,6 +70,24 @@ func (r *Rule) count(to *loss.Tally, verdicts []Verdict) {
 	}
 }
 
+// place adds the verdicts on rows of a columnar file to found. Some rows come before the first.
+func (r *Rule) place(found *readoptions.Findings, before int, verdicts []Verdict) {
+	var change *readoptions.Change
+	for i, v := range verdicts {
+		switch {
+		case r.isReported(v.Reason):
+		case i > 0 && v.Reason == verdicts[i-1].Reason:
+			change.Values++
+		default:
+			var isNew bool
+			if change, isNew = found.Count(r.Name, r.effectOf(v.Reason), 1); isNew {
+				change.Example = fmt.Sprintf("%.40q", v.Value.String())
+				change.First = readoptions.Place{Line: int64(before+v.Row) + 1}
+			}
+		}
+	}
+}
+
 // isReported reports whether others warn of the values with a Reason. The statistics of the chunks
 // show invalid dates, also in a new table.
 func (r *Rule) isReported(why Reason) bool {
@@ -162,6 +180,9 @@ func (r *Rule) newEffect(why Reason) string {
 	case Unreadable:
 		return unreadableAs(r.Type)
 	case BeyondType:
+		if r.base.Of == column.Decimal {
+			return "kept with the digits of a DOUBLE, although a CAST to " + fullTypeName(r.Type) + " refuses it"
+		}
 		return "kept, although a CAST to " + fullTypeName(r.Type) + " refuses it"
 	}
 	return readoptions.Shortened

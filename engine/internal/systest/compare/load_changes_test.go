@@ -16,6 +16,8 @@ type change struct {
 	before, now string // "" for a warning or an error that only the other has
 	// isLikeCopy says that an INSERT now does what a COPY of its files does in this aspect.
 	isLikeCopy bool
+	// isLikeCSV says the same of the strings of a Parquet file, and a CSV file with them.
+	isLikeCSV bool
 }
 
 type aspect string
@@ -83,16 +85,21 @@ func changesBetween(before, now loaded) (all []change) {
 	return all
 }
 
-// markLikeCopy sets isLikeCopy in the changes of an INSERT.
-func markLikeCopy(changes []change, inserted, copied loaded) {
-	if copied.err != "" || !slices.Equal(inserted.rows, copied.rows) {
-		return
+// agrees reports whether a change has made the result of a load more like another result.
+func (c change) agrees(now, other loaded) bool {
+	if other.err != "" || !slices.Equal(now.rows, other.rows) {
+		return false
 	}
-	for i, c := range changes {
-		hasAllWarnings := len(without(copied.warnings, inserted.warnings)) == 0
-		isAdded := c.of == ofWarning && slices.Contains(copied.warnings, c.now)
-		changes[i].isLikeCopy = c.of == ofValues || isAdded || c.dropsWarning("") && hasAllWarnings
+	own, others := withoutPlaces(now.warnings...), withoutPlaces(other.warnings...)
+	isAdded := c.of == ofWarning && slices.Contains(others, withoutPlaces(c.now)[0])
+	return c.of == ofValues || isAdded || c.dropsWarning("") && len(without(others, own)) == 0
+}
+
+func withoutPlaces(warnings ...string) (all []string) {
+	for _, w := range warnings {
+		all = append(all, places.ReplaceAllString(w, ""))
 	}
+	return all
 }
 
 // findings groups the changes of loads. Several goroutines may add to it.

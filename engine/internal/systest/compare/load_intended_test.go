@@ -32,7 +32,8 @@ var intentions = []intention{
 		return isOdd && l.format == "sor" && l.option == "strict_mode = true" && c.addsError(" instead of ")
 	}},
 	{"that is too small for its type, and so becomes 0, gets a warning", func(l *load, c change) bool {
-		return (l.text == "3e-412" || l.text == "1e-60" && l.typ == "FLOAT") && c.addsWarning("read as 0")
+		isTiny := l.text == "3e-412" || l.text == "1e-60" && l.typ == "FLOAT"
+		return isTiny && (c.addsWarning("read as 0") || c.addsWarning("rounded"))
 	}},
 	{"stores what COPY stores, and has its warnings", func(_ *load, c change) bool { return c.isLikeCopy }},
 	{"names a bad value once", func(l *load, c change) bool {
@@ -70,7 +71,23 @@ var intentions = []intention{
 		return l.isNested() && (c.addsWarning("part that is rounded or cut") || c.addsWarning("has rounded or cut a part"))
 	}},
 	{"a time such as `25:10:00`", func(l *load, c change) bool {
-		return l.typ == "TIME" && l.text == "25:10:00" && c.addsWarning("the text stays as it is")
+		return l.typ == "TIME" && l.text == "25:10:00" && (c.addsWarning("stays as it is") || c.addsWarning("stay as they are"))
+	}},
+	{"whose order of day and month is unclear", func(l *load, c change) bool {
+		return strings.Contains(l.text, "01/02/2024") && c.addsWarning("order of day and month")
+	}},
+	{"Strings of Parquet and Arrow are converted like fields of CSV", func(_ *load, c change) bool { return c.isLikeCSV }},
+	{"applies the time zone within nested values", func(l *load, c change) bool {
+		crossesZone := l.stored == "TIMESTAMPTZ[]" || l.stored == "TIMESTAMPTZ" && l.typ == "TIME"
+		return crossesZone && l.zone != "UTC" && c.of == ofValues
+	}},
+	{"With `once`, the later CSV files of a pattern are matched by their names", func(l *load, c change) bool {
+		isRearranged := strings.Contains(l.layout, "another order") && (c.of == ofValues || c.dropsWarning("f2.csv"))
+		isNamed := isRearranged || c.addsWarning("other names of columns than")
+		return l.option == "once = true" && l.format == "csv" && len(l.files) > 1 && isNamed
+	}},
+	{"An INSERT in postgres warns of a file with too few columns", func(l *load, c change) bool {
+		return l.way == byInsert && l.dialect == "postgres" && c.addsWarning("too few columns")
 	}},
 	{"Warnings of a load about values name the line", func(_ *load, c change) bool {
 		return c.of == ofWarning && isReworded(c.before, c.now)
@@ -88,6 +105,8 @@ var rewordings = [][2]string{
 	{"and stays as it is", "so the text stays as it is"},
 	{"the first bad value is in", "so the text stays as it is"},
 	{"has dropped the time of day", "read without the time of day"},
+	{"a FLOAT has too few digits", "kept with the digits of a DOUBLE"},
+	{"its type is not meant for", "although a CAST"},
 	{"has dropped the day", "shortened to fit its type"},
 	{"a decimal point, and commas between thousands", "read with the point as the decimal separator"},
 }

@@ -107,15 +107,23 @@ func (r loadRig) compare(number int, counts *tally, found *findings) {
 	}
 }
 
-// changes returns how a load has changed. Those of an INSERT are also held against a COPY.
+// changes returns how a load has changed. An INSERT is also held against a COPY, and the strings
+// of Parquet against CSV.
 func (r loadRig) changes(l *load, before, now loaded) []change {
-	all := changesBetween(before, now)
+	copied, ofCSV := loaded{err: "not run"}, loaded{err: "not run"}
 	if l.way == byInsert {
-		var copied loaded
-		asCopy := *l
-		asCopy.way = byCopy
-		r.trial(r.tested, &asCopy, &copied)(time.Minute)
-		markLikeCopy(all, now, copied)
+		other := *l
+		other.way = byCopy
+		r.trial(r.tested, &other, &copied)(time.Minute)
+	} else if l.stored == "TEXT" && !isLarge(l.number) {
+		other := generateLoad(*seed, l.number, 0)
+		other.format = "csv"
+		other.writeFiles(r.t, r.writer, r.dir)
+		r.trial(r.tested, other, &ofCSV)(time.Minute)
+	}
+	all := changesBetween(before, now)
+	for i, c := range all {
+		all[i].isLikeCopy, all[i].isLikeCSV = c.agrees(now, copied), c.agrees(now, ofCSV)
 	}
 	return all
 }

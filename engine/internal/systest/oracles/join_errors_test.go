@@ -48,7 +48,7 @@ const computedColumns = "s::BIGINT AS s_value, t::BIGINT AS t_value, big + 1 AS 
 // dirtyJoins makes random inner joins of tables with some bad values.
 type dirtyJoins struct {
 	*rand.Rand
-	tables   [4][]dirtyRow
+	tables [4][]dirtyRow
 	// computed has the relations of the query with computedColumns that no condition uses yet. From
 	// two uses, further conditions may follow, which the model lacks.
 	computed [5]bool

@@ -2,6 +2,7 @@ package sqltest
 
 import (
 	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -87,6 +88,28 @@ func TestABadValueOfAnInsertedFileHasItsLine(t *testing.T) {
 	Expect(t, OpenEngine(t, Options{}), `
 		CREATE TABLE t (id INT, v DATE)
 		INSERT INTO t FROM '`+writeWithOddLine(t, "2024-01-05", "soon")+`' => warning: f.csv:1502: column v`)
+}
+
+func TestATypedValueOfParquetHasItsRow(t *testing.T) {
+	for _, c := range []struct{ typ, usual, odd, option, want string }{
+		{"DECIMAL(5, 2)", "1.5::DOUBLE", "2.345", "", `warning: f.parquet:150001: column w: 1 value such as "2.345" rounded`},
+		{"INTEGER", "1::DOUBLE", "2.5", "", "warning: f.parquet:150001: column w: 1 value"},
+		{"DATE", "TIMESTAMP '2024-01-05'", "'2024-01-05 10:00'", "", "warning: f.parquet:150001: column w: 1 value"},
+		{"DATE", "TIMESTAMP '2024-01-05'", "'2024-01-05 10:00'", "(on_mismatch 'skip')", "warning: f.parquet:150001: column w"},
+		{"TINYINT", "1", "300", "", "error: f.parquet: row 150001: column w of t: 300"},
+		{"DECIMAL(5, 2)", "1.5::DOUBLE", "1000.5", "", "error: f.parquet: row 150001: column w of t: 1000.5"},
+		{"DECIMAL(5, 2)", "1", "1000", "", "error: f.parquet: row 150001: column w of t: 1000"},
+		{"DECIMAL(20, 18)", "1.5::DECIMAL(30, 2)", "100", "", "error: f.parquet: row 150001: column w of t: 100"},
+	} {
+		file, id := filepath.Join(t.TempDir(), "f.parquet"), "range"
+		if c.option != "" {
+			id = "if(range = 150000 - 5, 1e12, range)::BIGINT"
+		}
+		Expect(t, OpenEngine(t, Options{Dialect: "duckdb", Strict: true}), `
+			COPY (SELECT `+id+` AS n, if(range = 150000, `+c.odd+`, `+c.usual+`) AS w FROM range(150010)) TO '`+file+`'
+			CREATE TABLE t (n INTEGER, w `+c.typ+`)
+			COPY t FROM '`+file+`' `+c.option+` => `+c.want)
+	}
 }
 
 func TestANullOfAnInsertedFileHasItsLine(t *testing.T) {

@@ -118,7 +118,7 @@ func TestTheZoneAppliesToAllTimesOfParquet(t *testing.T) {
 		INSERT INTO s VALUES ('2024-01-05 03:00:00', ['2024-01-05 03:00:00'], ['2024-01-05 03:00:00'])
 		COPY s TO '`+file+`'
 		CREATE TABLE t (a TIME, b TIMESTAMPTZ[], c TIMESTAMP[])
-		COPY t FROM '`+file+`' => warning: has dropped the day
+		COPY t FROM '`+file+`' => warning: times.parquet:1: column a: 1 value
 		SELECT hour(a), hour(b[1]), hour(c[1]) FROM t => 3 3 3`)
 }
 
