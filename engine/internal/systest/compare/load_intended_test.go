@@ -2,6 +2,7 @@ package compare
 
 import (
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -42,15 +43,12 @@ var intentions = []intention{
 	{"have their ISO form as text", func(l *load, c change) bool {
 		isTime := slices.Contains([]string{"DATE", "TIME", "TIMESTAMP", "TIMESTAMPTZ", "INTERVAL"}, l.typ)
 		isShown := l.dialect == "postgres" || l.dialect == "duckdb" && l.isStrict
-		stored := func(row string) string { // without its text
-			value, _, _ := strings.Cut(row+",", "`,")
-			return value
-		}
-		return isTime && isShown && c.of == ofValues && stored(c.before) == stored(c.now)
+		stored := regexp.MustCompile("^\\d+, `[^`]*`").FindString // without its text
+		return isTime && isShown && c.of == ofValues && stored(c.now) != "" && stored(c.before) == stored(c.now)
 	}},
 	{"A TIME is cut to microseconds", func(l *load, c change) bool {
 		isCut := c.of == ofValues && c.now == strings.ReplaceAll(c.before, "123456789", "123456")
-		return l.typ == "TIME" && (isCut || c.addsWarning("shortened to microseconds"))
+		return l.typ == "TIME" && (isCut || c.addsWarning("microseconds"))
 	}},
 	{"Names in JSON, Parquet and Arrow match by their letters and digits", func(l *load, c change) bool {
 		isRespelled := strings.Contains(l.layout, "spelling") || strings.Contains(l.layout, "upper case")
@@ -73,6 +71,14 @@ var intentions = []intention{
 	{"a time such as `25:10:00`", func(l *load, c change) bool {
 		return l.typ == "TIME" && l.text == "25:10:00" && (c.addsWarning("stays as it is") || c.addsWarning("stay as they are"))
 	}},
+	{"A timestamp for a TIME of a new table", func(l *load, c change) bool {
+		isCut := c.of == ofValues && c.now == "102, `12:00:00`" || c.addsWarning("shortened to fit")
+		return l.typ == "TIME" && l.way == byCreate && l.text == "2024-01-05 12:00:00" && isCut
+	}},
+	{"An ambiguous date ends the INSERT into a strict TIMESTAMPTZ in every time zone", func(l *load, c change) bool {
+		isInZone := l.typ == "TIMESTAMPTZ" && l.zone != "UTC"
+		return isInZone && l.way == byInsert && c.addsError("nothing shows the order of day and month")
+	}},
 	{"whose order of day and month is unclear", func(l *load, c change) bool {
 		return strings.Contains(l.text, "01/02/2024") && c.addsWarning("order of day and month")
 	}},
@@ -89,8 +95,9 @@ var intentions = []intention{
 	{"An INSERT in postgres warns of a file with too few columns", func(l *load, c change) bool {
 		return l.way == byInsert && l.dialect == "postgres" && c.addsWarning("too few columns")
 	}},
-	{"Warnings of a load about values name the line", func(_ *load, c change) bool {
-		return c.of == ofWarning && isReworded(c.before, c.now)
+	{"Warnings of a load about values name the line", func(l *load, c change) bool {
+		isSummary := l.text == "1e400" && c.dropsWarning("became NULL in 1 row")
+		return isSummary || c.of == ofWarning && isReworded(c.before, c.now)
 	}},
 }
 
@@ -107,6 +114,8 @@ var rewordings = [][2]string{
 	{"has dropped the time of day", "read without the time of day"},
 	{"a FLOAT has too few digits", "kept with the digits of a DOUBLE"},
 	{"its type is not meant for", "although a CAST"},
+	{`"1e400" is not DECIMAL`, `"1e400" read as NULL`},
+	{"types='c1 ", "ALTER TABLE t ALTER COLUMN v TYPE"},
 	{"has dropped the day", "shortened to fit its type"},
 	{"a decimal point, and commas between thousands", "read with the point as the decimal separator"},
 }
