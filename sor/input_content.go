@@ -2,6 +2,7 @@ package sor
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"io"
@@ -57,7 +58,8 @@ func (in *Input) Start(ctx context.Context, n int) ([]byte, error) {
 
 // Content returns the bytes of the input, for formats that are not text. It copies a stream to a
 // temporary file in the directory temp; "" means the system's. The Source is valid until Close. An
-// input of several files has none, but each of its Files has.
+// input of several files has none, but each of its Files has. If only the temporary file has failed,
+// the input can still be read as a stream.
 func (in *Input) Content(ctx context.Context, temp string) (Source, error) {
 	if in.files != nil {
 		return nil, errors.New("it stands for several files")
@@ -69,17 +71,36 @@ func (in *Input) Content(ctx context.Context, temp string) (Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer r.Close()
+	closeInput := in.close
 	f, err := tempfile.SpaceOf(ctx, temp).CreateTemp()
 	if err != nil {
-		return nil, err
+		in.resume(r, r)
+		return nil, &tempfile.WriteError{Err: err}
 	}
-	closeInput := in.close
 	in.close = func() error { return errors.Join(closeInput(), f.Close()) }
-	size, err := io.Copy(f, r)
-	if err != nil {
+	var size int64
+	for block := make([]byte, spoolBlock); err == nil; {
+		var n int
+		n, err = r.Read(block)
+		if _, failure := f.Write(block[:n]); failure != nil && (err == nil || errors.Is(err, io.EOF)) {
+			in.resume(io.MultiReader(io.NewSectionReader(f, 0, size), bytes.NewReader(block[:n]), r), r)
+			return nil, &tempfile.WriteError{Err: failure}
+		}
+		size += int64(n)
+	}
+	r.Close()
+	if !errors.Is(err, io.EOF) {
 		return nil, err
 	}
 	in.source = io.NewSectionReader(f, 0, size)
 	return in.source, nil
+}
+
+// resume makes text the stream of an input of which a part has been read. rest is the old stream.
+func (in *Input) resume(text io.Reader, rest io.Closer) {
+	closeInput := in.close
+	in.close = func() error { return errors.Join(rest.Close(), closeInput()) }
+	in.stream = func(_ context.Context, read *atomic.Int64) (io.ReadCloser, error) {
+		return io.NopCloser(&counter{r: text, n: read}), nil
+	}
 }

@@ -72,6 +72,12 @@ func (s *Space) Release(n int64) { s.used.Add(-n) }
 // Full returns ErrFull with the limit in its message.
 func (s *Space) Full() error { return fmt.Errorf("%w of %s", ErrFull, machine.FormatLimit(s.Limit)) }
 
+// WriteError tells the failure of a temporary file from that of the text that is copied to it.
+type WriteError struct{ Err error }
+
+func (e *WriteError) Error() string { return e.Err.Error() }
+func (e *WriteError) Unwrap() error { return e.Err }
+
 // CreateTemp returns an empty file, which must be closed.
 func (s *Space) CreateTemp() (*File, error) {
 	if s.Limit == 0 {

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/files/fileformat"
 	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/system/tempfile"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -98,7 +99,10 @@ func (c *Cache) readPipe(ctx context.Context, e *entry, k *cached, once bool) (_
 		e.how = k.set.writtenOptions()
 		if k.set.pipe, err = c.copyPipe(ctx, k.set); err != nil {
 			e.lost = &k.stamp
-			return nil, nil, err
+			if k.set.pipe == nil {
+				return nil, nil, err
+			}
+			return c.readWithoutCopy(ctx, e, k, once, err)
 		}
 	}
 	if once {
@@ -112,7 +116,26 @@ func (c *Cache) readPipe(ctx context.Context, e *entry, k *cached, once bool) (_
 	return k.table, k.lost, nil
 }
 
-// copyPipe returns the text of a pipe as an input that can be read again.
+// readWithoutCopy is readPipe if the copy has failed. The read may not be able to start again, so
+// the columns get their own types.
+func (c *Cache) readWithoutCopy(ctx context.Context, e *entry, k *cached, once bool, why error) (Table, *losses, error) {
+	defer k.set.pipe.Close()
+	o := *k.set.how
+	o.SQL.Insert = readoptions.Insert{}
+	k.set.how = &o
+	if err := c.readFile(ctx, k, c.unique(k.set.name())); err != nil {
+		return nil, nil, err
+	}
+	k.lost.texts = append(k.lost.texts, fmt.Sprintf("%s: its values were read with their own types, since it could not "+
+		"be copied (%v); COPY reads them with those of the table", k.set.name(), why))
+	if !once {
+		return k.table, k.lost, nil
+	}
+	return c.add(ctx, e, k)
+}
+
+// copyPipe returns the text of a pipe as an input that can be read again. If the temporary file
+// fails, it returns its error, and an input that can be read once.
 func (c *Cache) copyPipe(ctx context.Context, f fileSet) (*sor.Input, error) {
 	const inMemory = 4 << 20
 	in, err := f.open()
@@ -127,7 +150,9 @@ func (c *Cache) copyPipe(ctx context.Context, f fileSet) (*sor.Input, error) {
 	if err == nil {
 		_, err = in.Content(ctx, c.loader.Dir)
 	}
-	if err != nil {
+	if _, isOfCopy := errors.AsType[*tempfile.WriteError](err); isOfCopy {
+		return in, err
+	} else if err != nil {
 		return nil, errors.Join(fmt.Errorf("read %s: %w", in.Name(), err), in.Close())
 	}
 	return in, nil

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -281,4 +282,26 @@ func TestTheTypesOfOneInsertDoNotStayWithStandardInput(t *testing.T) {
 		INSERT INTO texts FROM '-'
 		FROM texts => 7 1.250
 		FROM '-' => 7 1.25`)
+}
+
+func TestInsertReadsAPipeThatCannotBeCopied(t *testing.T) {
+	const rows = 600_000 // more than a copy keeps in memory
+	for _, o := range []Options{{TempDir: filepath.Join(t.TempDir(), "none")}, {TempLimit: 1 << 20}} {
+		r, w, err := os.Pipe()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer r.Close()
+		defer func(f *os.File) { os.Stdin = f }(os.Stdin)
+		os.Stdin = r
+		go func() {
+			defer w.Close()
+			fmt.Fprint(w, "id,v\n", strings.Repeat("1,123456\n", rows))
+		}()
+		Expect(t, OpenEngine(t, o), `
+			CREATE TABLE t (id INT, v INT)
+			INSERT INTO t FROM '-' => warning: could not be copied
+			SELECT sum(id), min(v), max(v) FROM t => 600000 123456 123456
+			SELECT sum(id) FROM '-' => 600000`)
+	}
 }
