@@ -215,7 +215,12 @@ func columnName(e plan.Expr) string {
 		return aConstant
 	}
 	const most = 80
-	name := e.String()
+	name := plan.Rewrite(e, func(x plan.Expr) plan.Expr { // as the query has it
+		if args := plan.CallOf(function.Try, x); args != nil {
+			return args[0]
+		}
+		return x
+	}).String()
 	if len(name) > most {
 		return strings.ToValidUTF8(name[:most], "") + "…"
 	}
