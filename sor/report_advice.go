@@ -28,25 +28,27 @@ func (w *warningList) option(text string) string {
 	return "read_csv(…, " + text + ")"
 }
 
-func (w *warningList) quotedName(col int) string {
+func (w *warningList) quotedName(name string) string {
 	if w.statement.QuoteName == nil {
-		return w.Fields[col].Name
+		return name
 	}
-	return w.statement.QuoteName(w.nameInTable(w.Fields[col].Name))
+	return w.statement.QuoteName(name)
 }
 
 // adviceForTypes says how the statement gives other types to some columns.
 func (w *warningList) adviceForTypes(cols []int, typeOf func(col int) string) string {
+	hasOwnType := func(col int) bool { return w.statement.Inserts && w.SQL.InTable[w.Fields[col].Name] == "" }
+	alters := w.statement.Appends && !slices.ContainsFunc(cols, hasOwnType)
 	var parts []string
 	for _, col := range cols {
-		if w.statement.Appends {
-			parts = append(parts, "ALTER COLUMN "+w.quotedName(col)+" TYPE "+typeOf(col))
+		if name := w.Fields[col].Name; alters {
+			parts = append(parts, "ALTER COLUMN "+w.quotedName(w.nameInTable(name))+" TYPE "+typeOf(col))
 		} else {
-			parts = append(parts, w.quotedName(col)+" "+typeOf(col))
+			parts = append(parts, w.quotedName(name)+" "+typeOf(col))
 		}
 	}
 	switch list := strings.Join(parts, ", "); {
-	case w.statement.Appends:
+	case alters:
 		return "ALTER TABLE " + w.statement.Table + " " + list + " before the load"
 	case w.statement.HasList:
 		return list + " in the list of columns"

@@ -22,7 +22,7 @@ const floatDigits = 15
 // or those from which its table was made. A caller who gives a type has asked for the conversion.
 func (rd *reader) reportsAltered(j int) bool {
 	if !rd.schema.Typed[j] {
-		return rd.layout.Format == SoR && rd.schema.Kinds != nil
+		return rd.layout.Format == SoR && rd.schema.Kinds != nil && !rd.standsForDecimal(j)
 	}
 	declared := rd.o.SQL.Casts.Types[rd.schema.Fields[j].Name]
 	return declared.IsInferred && declared.Type().Of == column.NoKind

@@ -101,6 +101,13 @@ func (rd *reader) triesFloat(f column.Field, to sqltype.Type) bool {
 	return isWide && isPlain && mayRestart
 }
 
+// standsForDecimal reports whether column j has the values that COPY gives to a wide DECIMAL,
+// although it has its own type.
+func (rd *reader) standsForDecimal(j int) bool {
+	in := rd.insertion.columns
+	return rd.o.SQL.Insert.IsWhole && in != nil && in[j] != nil && rd.triesFloat(rd.schema.Fields[j], in[j].Type.Type())
+}
+
 // matchInserted prepares the workers for the Insert, once the schema is known.
 func (rd *reader) matchInserted() {
 	if rd.o.SQL.Insert.Columns == nil {

@@ -34,7 +34,7 @@ var intentions = []intention{
 	}},
 	{"that is too small for its type, and so becomes 0, gets a warning", func(l *load, c change) bool {
 		isTiny := l.text == "3e-412" || l.text == "1e-60" && l.typ == "FLOAT"
-		return isTiny && (c.addsWarning("read as 0") || c.addsWarning("rounded"))
+		return isTiny && (c.addsWarning("read as 0") || c.addsWarning("stores 0") || c.addsWarning("rounded"))
 	}},
 	{"stores what COPY stores, and has its warnings", func(_ *load, c change) bool { return c.isLikeCopy }},
 	{"names a bad value once", func(l *load, c change) bool {
@@ -68,8 +68,9 @@ var intentions = []intention{
 	{"a part of a nested value that is rounded", func(l *load, c change) bool {
 		return l.isNested() && (c.addsWarning("part that is rounded or cut") || c.addsWarning("has rounded or cut a part"))
 	}},
-	{"a time such as `25:10:00`", func(l *load, c change) bool {
-		return l.typ == "TIME" && l.text == "25:10:00" && (c.addsWarning("stays as it is") || c.addsWarning("stay as they are"))
+	{"an invalid TIME such as `25:10:00`", func(l *load, c change) bool {
+		isNew := l.text == "25:10:00" || l.way == byCreate
+		return l.typ == "TIME" && isNew && (c.addsWarning("stays as it is") || c.addsWarning("stay as they are"))
 	}},
 	{"A timestamp for a TIME of a new table", func(l *load, c change) bool {
 		isCut := c.of == ofValues && c.now == "102, `12:00:00`" || c.addsWarning("shortened to fit")

@@ -305,3 +305,17 @@ func TestInsertReadsAPipeThatCannotBeCopied(t *testing.T) {
 			SELECT sum(id) FROM '-' => 600000`)
 	}
 }
+
+func TestInsertAdvisesTheTypeThatHasReadAValue(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "f.sor")
+	if err := os.WriteFile(file, []byte("<2><007>\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	e := OpenEngine(t, Options{Dialect: "postgres"})
+	Expect(t, e, `
+		CREATE TABLE t (id INT, v DECIMAL(38, 18))
+		INSERT INTO t SELECT c0, c1 + 1 FROM '`+file+`' => warning: read_sor(…, types='c1 DIGITS')`)
+	if got := warningsOfLoad(t, e, "INSERT INTO t SELECT * FROM '"+file+"'"); got != "" {
+		t.Errorf("warns %q, although COPY does not", got)
+	}
+}
