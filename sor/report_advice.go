@@ -41,7 +41,8 @@ func (w *warningList) adviceForTypes(cols []int, typeOf func(col int) string) st
 	alters := w.statement.Appends && !slices.ContainsFunc(cols, hasOwnType)
 	var parts []string
 	for _, col := range cols {
-		if name := w.Fields[col].Name; alters {
+		name := w.Fields[col].Name
+		if alters {
 			parts = append(parts, "ALTER COLUMN "+w.quotedName(w.nameInTable(name))+" TYPE "+typeOf(col))
 		} else {
 			parts = append(parts, w.quotedName(name)+" "+typeOf(col))
