@@ -13,11 +13,14 @@ import (
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
-// pipeline moves all rows of src into s, with as many workers as the query has threads, and
+// pipeline moves all rows of src into s, with up to as many workers as the query has threads, and
 // finishes s. An error of a worker cancels the whole query, so that nobody waits for this worker.
 func (q *query) pipeline(src source, s sink) (err error) {
-	morsels := int64(src.morsels())
-	workers := make([]pipelineWorker, min(int64(q.threads), max(morsels, 1)))
+	morsels, threads := int64(src.morsels()), q.threads
+	if limited, ok := plainSource(src).(limitedSource); ok {
+		threads = limited.mostWorkers()
+	}
+	workers := make([]pipelineWorker, min(int64(threads), max(morsels, 1)))
 	ctx, cancel := context.WithCancelCause(q.ctx)
 	defer cancel(nil)
 	defer func() { q.countLosses(ctx, src, workers, err) }()

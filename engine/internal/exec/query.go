@@ -83,6 +83,7 @@ func (q *query) runPlan(n plan.Node, last func(plan.Node) sink) (err error) {
 	if plan.AnyNode(n, plan.RunsUserCode) {
 		q.job.MayWait()
 	}
+	q.threads = workersFor(n, q.given.ThreadCount(), q.opt.Memory)
 	const rowBytes = 16 // memory for a value of a vector
 	bytes := int64(plan.Size(n)*q.threads) * rowBytes
 	q.hasBegun = true

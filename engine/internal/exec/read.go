@@ -36,8 +36,10 @@ type readChunk struct {
 
 // read runs n into s. Unless cond is nil, s discards the rows for which that is not true.
 func (q *query) read(n *plan.Read, cond plan.Expr, s sink) error {
-	ctx, cancel := context.WithCancel(q.ctx)
-	r := &reading{done: make([]chan struct{}, q.threads), chunks: map[int]chan readChunk{}, ended: make(chan struct{})}
+	workers, taken := q.reserveReaders(n, q.threads)
+	defer q.opt.Memory.Shrink(taken)
+	ctx, cancel := context.WithCancel(context.WithValue(q.ctx, readersKey{}, workers))
+	r := &reading{done: make([]chan struct{}, workers), chunks: map[int]chan readChunk{}, ended: make(chan struct{})}
 	lends := lendingTo(s) == lendAll || lendToTopK(s)
 	stream := n.File.Stream
 	if file, ok := n.File.(plan.PrefilteredStreamer); ok {
@@ -97,6 +99,8 @@ func (r *reading) chunk(number int) chan readChunk {
 }
 
 func (r *reading) morsels() int { return math.MaxInt32 }
+
+func (r *reading) mostWorkers() int { return len(r.done) }
 
 func (r *reading) read(ctx context.Context, w, m int, push func(*vector.Batch) error) error {
 	if r.done[w] != nil {

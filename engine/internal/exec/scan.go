@@ -77,7 +77,14 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 	if chunks := q.opt.Chunks[node]; chunks != nil {
 		own = own.Within(chunks)
 	}
-	src := newScan(q.ctx, optimize.WithRuntimeFilter(own), q.opt, n != node)
+	src := newScan(q.ctx, optimize.WithRuntimeFilter(own), q.opt, q.threads, n != node)
+	if most := min(q.threads, len(src.parts)); src.sharers > 0 && most > 0 { // some chunk is not cached
+		workers, taken := q.reserveReaders(node, most)
+		defer q.opt.Memory.Shrink(taken)
+		if workers < most {
+			src.workers = src.workers[:workers]
+		}
+	}
 	defer func() {
 		for _, c := range src.cursors {
 			c.Close()
@@ -115,8 +122,9 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 	return q.run(n, src, s)
 }
 
-func newScan(ctx context.Context, n *plan.Scan, o Options, rowIDs bool) *scan {
-	s := &scan{node: n, step: vector.Size, memory: o.Memory, workers: make([]scanWorker, o.ThreadCount()), rows: o.Rows, rowIDs: rowIDs}
+func newScan(ctx context.Context, n *plan.Scan, o Options, threads int, rowIDs bool) *scan {
+	s := &scan{node: n, step: vector.Size, memory: o.Memory, rows: o.Rows, rowIDs: rowIDs}
+	s.workers = make([]scanWorker, threads)
 	s.table, _ = n.Table.(contract.CursorTable)
 	if n.Filter != nil {
 		s.filter = newStage(n.Filter)
@@ -221,6 +229,8 @@ func (s *scan) newArrays() []*column.Array {
 }
 
 func (s *scan) morsels() int { return len(s.parts) }
+
+func (s *scan) mostWorkers() int { return len(s.workers) }
 
 // numbered returns true, because the parts may be read in another order than that of their rows.
 func (s *scan) numbered() bool { return true }

@@ -209,7 +209,7 @@ func TestWholeChunksHaveTheSeqOfTheirFirstMorsel(t *testing.T) {
 	fields, rows := randomRows(morselRows+30, 1)
 	cold := newColdTable(newTable(fields, rows, morselRows+10, 10))
 	all := cold.in(scanAll(cold.memTable)).(*plan.Scan)
-	got := newScan(t.Context(), all.Within([]int{2, 0}), Options{Threads: 1}, false).globalSeqs(all)
+	got := newScan(t.Context(), all.Within([]int{2, 0}), Options{}, 1, false).globalSeqs(all)
 	if want := []uint64{0, 3}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}

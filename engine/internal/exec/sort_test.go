@@ -90,7 +90,7 @@ func TestASortIsLeftSoon(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := newScan(t.Context(), scanAll(table), Options{Threads: 1}, false).readAll(t, w); err != nil {
+		if err := newScan(t.Context(), scanAll(table), Options{}, 1, false).readAll(t, w); err != nil {
 			t.Fatal(err)
 		}
 		rows, err := s.collect()

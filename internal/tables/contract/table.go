@@ -99,6 +99,16 @@ type CursorTable interface {
 	column.CursorTable
 }
 
+// BufferedTable is a Table whose readers have buffers that they do not reserve themselves, such as
+// the pages of a file. A query reserves these, and starts only as many workers as fit. The File of
+// a plan.Read may be one, too.
+type BufferedTable interface {
+	Table
+	// WorkerBytes returns about the most memory that one worker takes to read some columns, with
+	// the arrays that it returns. budget is that of the statement, and is above 0. It must be quick.
+	WorkerBytes(cols []int, budget int64) int64
+}
+
 // HintedCursor is a cursor that reads faster if it knows more of its scan. Hints come before the
 // first Read, and change no value. A cursor may ignore them.
 type HintedCursor interface {
