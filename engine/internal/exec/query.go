@@ -22,8 +22,9 @@ type query struct {
 	ctx        context.Context
 	cancel     context.CancelCauseFunc
 	opt        Options
-	number     uint64 // no other query of the process has it
-	threads    int
+	number     uint64          // no other query of the process has it
+	threads    int             // the workers that the budget has room for: see chooseWorkers
+	crowded    bool            // they take a notable part of it
 	job        *schedule.Job   // may be nil
 	hasBegun   bool            // job.BeginPlan was called
 	rows       int             // rows of a batch; fewer than vector.Size for a large plan
@@ -83,9 +84,8 @@ func (q *query) runPlan(n plan.Node, last func(plan.Node) sink) (err error) {
 	if plan.AnyNode(n, plan.RunsUserCode) {
 		q.job.MayWait()
 	}
-	q.threads = workersFor(n, q.given.ThreadCount(), q.opt.Memory)
-	const rowBytes = 16 // memory for a value of a vector
-	bytes := int64(plan.Size(n)*q.threads) * rowBytes
+	q.chooseWorkers(n)
+	bytes := int64(plan.Size(n)*q.threads) * valueBytes
 	q.hasBegun = true
 	err = q.job.BeginPlan(q.ctx, func() int64 { return bytes*vector.Size + optimize.Memory(n, q.opt.KeepsResult) })
 	if err != nil {
@@ -207,27 +207,38 @@ func (q *query) run(n plan.Node, src source, s sink) error {
 // worker, from 0 up.
 func Each(ctx context.Context, n plan.Node, o Options, f func(w int, b *vector.Batch) error) error {
 	for {
-		begun, err := each(ctx, n, o, f)
-		if begun || !errors.Is(err, ErrOutOfMemory) || o.Remote == nil || o.Inputs != nil || !o.Remote.SaveMemory() {
+		again, err := each(ctx, n, &o, f)
+		if !again {
 			return err
 		}
 	}
 }
 
-// each is one attempt of Each. begun is false if it has failed before this node's part of n.
-func each(ctx context.Context, n plan.Node, o Options, f func(w int, b *vector.Batch) error) (begun bool, err error) {
+// each is one attempt of Each. again says that the next one, with the new o, needs less memory.
+func each(ctx context.Context, n plan.Node, o *Options, f func(int, *vector.Batch) error) (again bool, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
-	q := newQuery(ctx, cancel, o)
+	q := newQuery(ctx, cancel, *o)
 	defer q.end()
-	var s sink = eachSink(func(w int, b *vector.Batch) error { return f(w, q.withGlobalSeq(b)) })
+	var hasRows atomic.Bool
+	var s sink = eachSink(func(w int, b *vector.Batch) error {
+		if !hasRows.Load() {
+			hasRows.Store(true)
+		}
+		return f(w, q.withGlobalSeq(b))
+	})
 	if o.AnyOrder {
 		s = anyOrder{s}
 	}
+	begun := false // with this node's part of n
 	err = q.start(n, func(n plan.Node) sink {
 		begun = true
 		return q.observe(n, nil, s)
 	})
-	return begun, err
+	if begun {
+		return !hasRows.Load() && q.retryWithFewWorkers(n, o, err), err
+	}
+	isCoordinator := o.Remote != nil && o.Inputs == nil
+	return errors.Is(err, ErrOutOfMemory) && isCoordinator && o.Remote.SaveMemory(), err
 }
 
 // eachSink calls a function for every batch.
@@ -300,7 +311,7 @@ type Trial struct {
 	NoStages    bool    // other nodes run only plan.Remote
 }
 
-// ThreadCount returns the number of workers of the query.
+// ThreadCount returns the most workers that the query may have.
 func (o Options) ThreadCount() int {
 	if o.Threads > 0 {
 		return o.Threads

@@ -120,7 +120,6 @@ func newRemoteSource(q *query, n *plan.Remote) (*remote, error) {
 		return n
 	})
 	// The response for a chunk takes most memory if all of its rows pass.
-	const valueBytes = 16
 	scan := n.Scan()
 	chunk := 1 + scan.Rows()/int64(max(len(scan.ChunkList()), 1))*int64(len(n.Fields()))*valueBytes
 	room := int(max(q.opt.Memory.readAhead(maxChunksAhead*chunk)/chunk, 1))

@@ -76,6 +76,9 @@ func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 		if task.IsFault(err) && !s.begun {
 			err = run()
 		}
+		if !s.begun && end.q.retryWithFewWorkers(n, &o, err) {
+			err = run()
+		}
 		for errors.Is(err, ErrOutOfMemory) && !s.begun && o.Remote != nil && o.Remote.SaveMemory() {
 			err = run()
 		}

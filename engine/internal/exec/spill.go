@@ -17,7 +17,8 @@ import (
 
 const (
 	maxSpillDepth  = 4        // maximum depth of recursive partitioning
-	maxPartitions  = 128      // the fan-out at each level
+	minPartitions  = 16       // the least fan-out at each level
+	maxPartitions  = 128      // the largest
 	blockSize      = 1 << 17  // bytes that a worker should collect for each partition
 	maxWriteBuffer = 64 << 20 // bytes of a spool.Writer
 )
@@ -189,7 +190,7 @@ type spiller struct {
 func (q *query) newSpiller(n plan.Node, why refused, bytes int64) *spiller {
 	p := &spiller{query: q, refused: why, node: n, buffer: min(bytes/int64(q.threads), maxWriteBuffer)}
 	p.buffer >>= min(q.disk.writing, 4) // otherwise nested operators leave nothing to the innermost
-	p.parts = min(max(1<<bits.Len64(uint64(p.buffer/blockSize)), 16), maxPartitions)
+	p.parts = min(max(1<<bits.Len64(uint64(p.buffer/blockSize)), minPartitions), maxPartitions)
 	return p
 }
 

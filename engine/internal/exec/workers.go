@@ -2,20 +2,82 @@ package exec
 
 import (
 	"context"
+	"errors"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/tables/contract"
 )
 
+// The memory that each worker of a plan needs to work efficiently, beside that of its source.
+const (
+	valueBytes    = 16              // a value of a vector
+	efficientRows = vector.Size / 8 // the rows of its vectors
+	rangeText     = 1 << 20         // the strings of a batch, or a range of a chunk
+	// spillBytes is the buffer of a spool.Writer, with a block for each partition.
+	spillBytes = minPartitions * blockSize
+	// groupBytes is the hash table of a worker, and its first blocks of records.
+	groupBytes = 2 << 20
+)
+
+// fewWorkers is the number of workers for which operators make do with smaller buffers.
+const fewWorkers = 2
+
+// Workers that take less than 1/crowdedDivisor of the budget are not why a query lacks memory.
+const crowdedDivisor = 16
+
 const readBuffers = "the buffers of a scan" // the label in out-of-memory errors
 
-// workersFor returns the number of workers that run n.
-func workersFor(n plan.Node, threads int, m *Memory) int {
+// chooseWorkers sets the number of workers that run n.
+func (q *query) chooseWorkers(n plan.Node) {
+	m, threads := q.opt.Memory, q.given.ThreadCount()
 	if m == nil {
-		return threads
+		return
 	}
-	return schedule.Workers(threads, m.limit, sourceBytes(n, m.limit))
+	source := sourceBytes(n, m.limit)
+	each := source + int64(plan.Size(n))*valueBytes*efficientRows + rangeText + operatorBytes(n)
+	least := schedule.Workers(min(threads, fewWorkers), m.limit, source)
+	q.threads = max(schedule.Workers(threads, m.limit, each), least)
+	q.crowded = q.threads > fewWorkers && int64(q.threads)*each > m.limit/crowdedDivisor
+}
+
+// operatorBytes returns the most memory that a worker takes for one of the operators of n. Those
+// that spill at the same time share it: see newSpiller.
+func operatorBytes(n plan.Node) (bytes int64) {
+	switch n := n.(type) {
+	case *plan.Aggregate:
+		if len(n.Keys) > 0 || optimize.CanSplitAggregate(n) {
+			bytes = groupBytes + spillBytes
+		}
+	case *plan.Partial:
+		return operatorBytes(n.Aggregate)
+	case *plan.Merge:
+		bytes = groupBytes
+	case *plan.Join, *plan.Sort, *plan.Top, *plan.Window:
+		bytes = spillBytes
+	}
+	for _, in := range n.Inputs() {
+		bytes = max(bytes, operatorBytes(in))
+	}
+	return bytes
+}
+
+// retryWithFewWorkers reports whether q, which has failed with err before it had a result, should
+// run n again, and changes o for that. An operator that cannot spill may need just the memory that
+// further workers have taken.
+func (q *query) retryWithFewWorkers(n plan.Node, o *Options, err error) bool {
+	refusal, ok := errors.AsType[*ErrMemory](err)
+	if !ok || refusal.Disk != "" || !q.crowded {
+		return false
+	}
+	if hasRunStages := o.Inputs == nil && q.opt.Inputs != nil; hasRunStages || plan.AnySideEffects(n) {
+		return false
+	}
+	o.Threads = fewWorkers
+	o.Stats.forget(n)
+	return true
 }
 
 // sourceBytes returns the most memory that a worker takes to read one of the sources of n.
