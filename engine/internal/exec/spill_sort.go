@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -68,7 +69,7 @@ func compareKeys(keys []plan.SortKey, value func(k int) column.Value, splitter [
 	return 0
 }
 
-// longestText is the length to which the strings of splitters are cut.
+// longestText is the length to which the strings of splitters are cut at first.
 const longestText = 1 << 10
 
 // MaxSplitters is the most that a RangeRouter takes.
@@ -76,40 +77,77 @@ const MaxSplitters = maxPartitions - 1
 
 // splitters samples in, and returns keys that cut it into partitions of about the same size.
 func (p *spiller) splitters(in plan.Node, keys []plan.SortKey) (splitters [][]column.Value, err error) {
-	const sampleRows = 1 << 12
-	var mu sync.Mutex
-	var sample [][]column.Value
-	skip, step := 0, 1 // the sample takes one row in step, on average
-	take := eachSink(func(_ int, b *vector.Batch) error {
-		mu.Lock()
-		defer mu.Unlock()
-		for ; skip < b.Len(); skip += 1 + rand.IntN(2*step) {
-			one, row := b.Part(skip, skip+1), make([]column.Value, len(keys))
-			for k := range row {
-				row[k] = one.Col(k).Value(0)
-				row[k].Str = strings.Clone(row[k].Str[:min(len(row[k].Str), longestText)])
-			}
-			if sample = append(sample, row); len(sample) == sampleRows {
-				sample, step = slices.DeleteFunc(sample, func([]column.Value) bool { return rand.IntN(2) == 0 }), 2*step
-			}
-		}
-		skip -= b.Len()
-		return nil
-	})
+	sample := keySample{step: 1, longest: longestText, most: math.MaxInt64}
+	if p.depth(p.node) > 0 { // short splitters have not divided these rows enough
+		sample.most = p.opt.Memory.limit / batchDivisor
+		sample.longest = int(max(min(sample.most/4, vector.MaxString), longestText))
+	}
 	err = p.isolated(func(q *query) error {
 		q.opt.Stats, q.opt.Rows = nil, nil
-		return q.feed(in, newProject(plan.Exprs(p.node), q.opt.Memory, take))
+		return q.feed(in, newProject(plan.Exprs(p.node), q.opt.Memory, eachSink(sample.add)))
 	})
-	return Splitters(sample, keys, p.parts), err
+	return evenSplitters(sample.rows, keys, p.parts), err
+}
+
+// keySample is a random sample of the keys of a sort.
+type keySample struct {
+	longest int   // the length to which strings are cut
+	most    int64 // the bytes of all strings
+
+	mu         sync.Mutex
+	rows       [][]column.Value
+	bytes      int64
+	skip, step int // it takes one row in step, on average
+}
+
+func (s *keySample) add(_ int, b *vector.Batch) error {
+	const fewestRows, mostRows = 4, 1 << 12
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for ; s.skip < b.Len(); s.skip += 1 + rand.IntN(2*s.step) {
+		one, row := b.Part(s.skip, s.skip+1), make([]column.Value, b.Width())
+		for k := range row {
+			row[k] = one.Col(k).Value(0)
+			row[k].Str = strings.Clone(row[k].Str[:min(len(row[k].Str), s.longest)])
+		}
+		s.rows, s.bytes = append(s.rows, row), s.bytes+textOf(row)
+		if len(s.rows) == mostRows || s.bytes > s.most && len(s.rows) > fewestRows {
+			s.halve()
+		}
+	}
+	s.skip -= b.Len()
+	return nil
+}
+
+// halve drops a random half of the rows.
+func (s *keySample) halve() {
+	rand.Shuffle(len(s.rows), func(i, k int) { s.rows[i], s.rows[k] = s.rows[k], s.rows[i] })
+	kept := (len(s.rows) + 1) / 2
+	for _, row := range s.rows[kept:] {
+		s.bytes -= textOf(row)
+	}
+	s.rows, s.step = slices.Delete(s.rows, kept, len(s.rows)), 2*s.step
+}
+
+func textOf(row []column.Value) (bytes int64) {
+	for _, v := range row {
+		bytes += int64(len(v.Str))
+	}
+	return bytes
 }
 
 // Splitters returns the rows of a sample of sort keys that cut it into at most n equal ranges.
-func Splitters(sample [][]column.Value, keys []plan.SortKey, n int) (splitters [][]column.Value) {
+func Splitters(sample [][]column.Value, keys []plan.SortKey, n int) [][]column.Value {
 	for _, row := range sample {
 		for k, v := range row {
 			row[k].Str = v.Str[:min(len(v.Str), longestText)]
 		}
 	}
+	return evenSplitters(sample, keys, n)
+}
+
+// evenSplitters is Splitters without cutting strings.
+func evenSplitters(sample [][]column.Value, keys []plan.SortKey, n int) (splitters [][]column.Value) {
 	slices.SortFunc(sample, func(a, b []column.Value) int { return compareKeys(keys, func(k int) column.Value { return a[k] }, b) })
 	for i, n := 1, min(n, MaxSplitters+1); i < n && sample != nil; i++ {
 		splitters = append(splitters, sample[i*len(sample)/n])
