@@ -17,6 +17,9 @@ import (
 // ids of the rows. The other columns are fetched for the rows that remain. This is no part of the
 // plan, because it depends on what this node has cached.
 
+// maxFetchBatches limits the result, since each of its batches reads the other columns again.
+const maxFetchBatches = 8
+
 // rowIDs returns the ids of some rows of a chunk, or of n rows from lo on if rows is nil. It uses
 // the memory of buf.
 func rowIDs(buf []int64, chunk, lo, n int, rows []int32) *column.Array {
@@ -52,7 +55,8 @@ func (q *query) fetchLate(n *plan.Sort, s sink) (*plan.Sort, sink) {
 		in, exprs = p.Input, p.Exprs
 	}
 	scan, ok := in.(*plan.Scan)
-	if !ok || n.Limit <= 0 || n.Limit > int64(q.rows) || scan.RuntimeFilter != nil || q.opt.Chunks[scan] != nil {
+	most := int64(min(maxFetchBatches*q.rows, vector.Size))
+	if !ok || n.Limit <= 0 || n.Limit > most || scan.RuntimeFilter != nil || q.opt.Chunks[scan] != nil {
 		return n, s
 	}
 	table, ok := scan.Table.(contract.CursorTable)

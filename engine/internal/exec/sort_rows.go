@@ -56,7 +56,7 @@ func (r *sortedRows) add(b *vector.Batch, keys []*vector.Vec) (bytes int64) {
 			p.vecs = make([]*vector.Vec, b.Width())
 		}
 		p.vecs[i] = b.Take(i)
-		bytes += 12 * int64(p.n)
+		bytes += vector.VecBytes + 12*int64(p.n)
 		if !stored || a.Transient { // the strings of a stored column belong to the chunk
 			bytes += p.vecs[i].TextLen()
 		}
@@ -101,7 +101,7 @@ func (r *sortedRows) bytes() int64 {
 		for _, vecs := range [][]*vector.Vec{p.vecs, p.keys} {
 			for _, v := range vecs {
 				if v != nil {
-					n += v.TextLen()
+					n += vector.VecBytes + v.TextLen()
 				}
 			}
 		}

@@ -1,6 +1,8 @@
 package vector
 
 import (
+	"unsafe"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -61,6 +63,10 @@ type Vec struct {
 	pooled   []*textBlock // blocks taken since the last Reset
 	owned    bool         // see Own
 }
+
+// VecBytes is the memory of a vector without its values. It matters for short batches of many
+// columns.
+const VecBytes = int64(unsafe.Sizeof(Vec{}))
 
 // Make returns a vector of n zero values.
 func Make(t column.Type, n int) *Vec {

@@ -29,7 +29,7 @@ func (j *Join) Build(w int, b *vector.Batch) error {
 	d.Stop = b.Stop
 	narrow := vector.NarrowBytes(d)
 	k.narrow += narrow
-	if err := k.memory.Use(d.Bytes() - narrow); err != nil {
+	if err := k.memory.Use(d.Bytes() - narrow + int64(d.Width())*vector.VecBytes); err != nil {
 		return err
 	}
 	k.batches = append(k.batches, d)

@@ -102,8 +102,9 @@ type Writer struct {
 	places      []int32
 	spare       vector.Vec
 	frame       []byte
-	arena       arena    // has the buffered strings
-	texts       [][]byte // each column's buffer for the strings of a block
+	dicts       []*column.Dict // those of the last block
+	arena       arena          // has the buffered strings
+	texts       [][]byte       // each column's buffer for the strings of a block
 }
 
 // Writer returns a Writer that takes about the given memory.
@@ -233,6 +234,10 @@ func (w *Writer) write(part, lo, hi int) error {
 		if err != nil {
 			return err
 		}
+		if slices.Equal(b.dicts, w.dicts) { // with many columns, a list for each block adds up
+			b.dicts = w.dicts
+		}
+		w.dicts = b.dicts
 		s.mu.Lock()
 		s.blocks[part], s.rows[part], lo = append(s.blocks[part], b), s.rows[part]+int64(n), lo+n
 		s.ends[part] = append(s.ends[part], s.rows[part])

@@ -89,7 +89,7 @@ func keptBytes(b *vector.Batch, n *plan.Window) int {
 			bytes += 12*b.Len() + int(b.Col(i).TextLen())
 		}
 	}
-	return bytes + 256*b.Width()
+	return bytes + int(vector.VecBytes)*b.Width()
 }
 
 func readsColumn(n *plan.Window, col int) bool {
