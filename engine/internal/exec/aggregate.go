@@ -15,6 +15,7 @@ import (
 type groupBy struct {
 	*group.Aggregation
 	memory *Memory // the budget, also for the values that expressions cache for dictionaries
+	text   int64   // see Memory.BatchBytes
 	top    *sorter // takes all rows of the result; may be nil
 	column int     // the first key of top
 }
@@ -24,7 +25,7 @@ func newAggregate(n *plan.Aggregate, threads int, mem *Memory, s sink) (groupBy,
 	mem = mem.child()
 	a, err := group.NewLocal(n, threads, mem)
 	top, column := sorterOf(s)
-	return groupBy{a, mem, top, column}, err
+	return groupBy{a, mem, mem.BatchBytes(threads), top, column}, err
 }
 
 // sorterOf returns the sorter that gets the rows of s with no more than their columns rearranged,
@@ -50,7 +51,8 @@ func sorterOf(s sink) (*sorter, int) {
 	return nil, 0
 }
 
-func (a groupBy) worker(w int) (sinkWorker, error) { return aggregateWorker{a.Worker(w)}, nil }
+func (a groupBy) worker(w int) (sinkWorker, error) { return aggregateWorker{a.Worker(w), a.text}, nil }
+
 func (a groupBy) finish(ctx context.Context) error { return a.Finish(ctx) }
 func (a groupBy) morsels() int                     { return a.Morsels() }
 
@@ -72,9 +74,12 @@ func (a groupBy) read(ctx context.Context, w, m int, push func(*vector.Batch) er
 	return a.ReadTop(ctx, w, m, cutoff, push)
 }
 
-type aggregateWorker struct{ *group.Worker }
+type aggregateWorker struct {
+	*group.Worker
+	text int64
+}
 
-func (w aggregateWorker) push(b *vector.Batch) error { return w.Push(b) }
+func (w aggregateWorker) push(b *vector.Batch) error { return b.InParts(w.text, w.Push) }
 func (w aggregateWorker) morselDone(uint64) error    { return nil }
 
 // partial is the breaker of a plan.Partial.
@@ -97,8 +102,11 @@ type partialWorker struct {
 	q *query
 }
 
-func (w partialWorker) push(b *vector.Batch) error { return w.w.Push(w.q.withGlobalSeq(b)) }
-func (w partialWorker) morselDone(uint64) error    { return nil }
+func (w partialWorker) push(b *vector.Batch) error {
+	return w.q.withGlobalSeq(b).InParts(w.q.text, w.w.Push)
+}
+
+func (w partialWorker) morselDone(uint64) error { return nil }
 
 func (q *query) partial(n *plan.Partial, s sink) error {
 	p, err := group.NewPartial(n.Aggregate, q.threads, q.memory(n))
@@ -143,7 +151,7 @@ func newMerge(n *plan.Aggregate, threads int, mem *Memory, s sink) (merge, error
 	mem = mem.child()
 	a, err := group.New(n, threads, mem)
 	top, column := sorterOf(s)
-	return merge{groupBy{a, mem, top, column}}, err
+	return merge{groupBy{Aggregation: a, memory: mem, top: top, column: column}}, err
 }
 
 func (m merge) worker(w int) (sinkWorker, error) { return mergeWorker{m.Worker(w)}, nil }

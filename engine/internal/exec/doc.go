@@ -13,13 +13,22 @@
 // Every batch has Seq, the sequence number of its morsel. The sinks that need the order of the rows
 // restore it by Seq: the stream, LIMIT, and ORDER BY for rows with equal keys.
 //
-// Morsels are smaller where each row is much work, as before a nested loop or UNNEST. Batches are
-// smaller in plans with many expressions, and are processed in parts if functions make long
-// strings. A recursion runs one plan in each round. It keeps the workers of streaming operators,
-// and the build sides and rows that do not change (loop.go).
+// Morsels are smaller where each row is much work, as before a nested loop or UNNEST. A recursion
+// runs one plan in each round. It keeps the workers of streaming operators, and the build sides
+// and rows that do not change (loop.go).
 //
 // A join whose key has failed goes on without that row. The query then runs a check, which raises
 // the error unless other joins drop the row (join_check.go).
+//
+// # Workers and batches
+//
+// A plan has as many workers as the budget has room for (workers.go). Each needs its vectors, the
+// buffers of its source, and those of an operator that spills. If a query with more than two
+// workers lacks memory before its first row, it may run again with two.
+//
+// Batches are smaller in plans with many expressions, and are processed in parts if functions make
+// long strings. A batch only refers to its strings and lists, so a sink that copies rows takes it
+// in parts of up to [Memory.BatchBytes].
 //
 // # Scans
 //

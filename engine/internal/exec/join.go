@@ -42,7 +42,7 @@ func (q *query) join(n *plan.Join, s sink) error {
 		overflow = q.newBuildOverflow(n, memory)
 		defer overflow.close()
 	}
-	switch fits, err := q.fill(n, build, buildSink{j, ordered, memory, overflow}, memory, overflow != nil); {
+	switch fits, err := q.fill(n, build, buildSink{j, ordered, q.text, memory, overflow}, memory, overflow != nil); {
 	case err != nil:
 		return err
 	case !fits:
@@ -106,6 +106,7 @@ func (q *query) probe(n *plan.Join, j *join.Join, s sink, stays bool, memory *Me
 type buildSink struct {
 	j        *join.Join
 	ordered  bool          // the order of the rows of the join is observable
+	text     int64         // see Memory.BatchBytes
 	memory   *Memory       // may be nil
 	overflow *divertedRows // takes all rows if they do not fit in memory; may be nil
 }
@@ -133,7 +134,9 @@ type buildWorker struct {
 	w int
 }
 
-func (k buildWorker) push(b *vector.Batch) error {
+func (k buildWorker) push(b *vector.Batch) error { return b.InParts(k.text, k.add) }
+
+func (k buildWorker) add(b *vector.Batch) error {
 	if !k.overflow.hasBegun() {
 		err := k.j.Build(k.w, b)
 		if err == nil {

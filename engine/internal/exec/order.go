@@ -45,7 +45,7 @@ func downstream(s sink) sink {
 	case *countSink:
 		return k.sink
 	case *nestedResult:
-		return k.sink
+		return k.ordered
 	case *seqSink:
 		return k.down
 	case *projectSink:

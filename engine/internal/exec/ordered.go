@@ -20,6 +20,7 @@ type ordered struct {
 	job           *schedule.Job
 	down          sink
 	detach        func(*vector.Batch) *vector.Batch
+	text          int64  // see Memory.BatchBytes
 	window        uint64 // number of morsels that a worker may be ahead
 	want          int64  // number of rows of a morsel that can be needed
 	offset, limit int64  // rows still to skip, and to pass on; for the worker that drains
@@ -57,7 +58,7 @@ func newOrdered(q *query, limit, offset int64, down sink) *ordered {
 		ctx: q.ctx, job: q.job, down: down, window: uint64(4 * q.threads), want: want, limit: limit, offset: offset,
 		pending: map[uint64]held{}, most: q.opt.Memory.readAhead(heldBytes * int64(q.threads)), memory: q.opt.Memory,
 	}
-	o.turn.L, o.detach = &o.mu, (*vector.Batch).Detach
+	o.turn.L, o.detach, o.text = &o.mu, (*vector.Batch).Detach, q.text
 	return o
 }
 
@@ -88,7 +89,9 @@ type orderedWorker struct {
 // morsels need less.
 const heldBytes = 32 << 20
 
-func (w *orderedWorker) push(b *vector.Batch) error {
+func (w *orderedWorker) push(b *vector.Batch) error { return b.InParts(w.o.text, w.add) }
+
+func (w *orderedWorker) add(b *vector.Batch) error {
 	if left := w.want - w.rows; int64(b.Len()) > left {
 		b.Select(vector.Range(0, int(left)))
 	}

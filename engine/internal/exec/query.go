@@ -27,6 +27,7 @@ type query struct {
 	crowded    bool            // they take a notable part of it
 	job        *schedule.Job   // may be nil
 	hasBegun   bool            // job.BeginPlan was called
+	text       int64           // see Memory.BatchBytes
 	rows       int             // rows of a batch; fewer than vector.Size for a large plan
 	background *sync.WaitGroup // goroutines besides the pipelines; they end with ctx
 
@@ -85,6 +86,7 @@ func (q *query) runPlan(n plan.Node, last func(plan.Node) sink) (err error) {
 		q.job.MayWait()
 	}
 	q.chooseWorkers(n)
+	q.text = q.opt.Memory.BatchBytes(q.threads)
 	bytes := int64(plan.Size(n)*q.threads) * valueBytes
 	q.hasBegun = true
 	err = q.job.BeginPlan(q.ctx, func() int64 { return bytes*vector.Size + optimize.Memory(n, q.opt.KeepsResult) })
@@ -224,7 +226,7 @@ func each(ctx context.Context, n plan.Node, o *Options, f func(int, *vector.Batc
 		if !hasRows.Load() {
 			hasRows.Store(true)
 		}
-		return f(w, q.withGlobalSeq(b))
+		return q.withGlobalSeq(b).InParts(q.text, func(b *vector.Batch) error { return f(w, b) })
 	})
 	if o.AnyOrder {
 		s = anyOrder{s}

@@ -137,7 +137,8 @@ func (q *query) filterBy(n *plan.Join, s sink) error {
 	memory := q.opt.Memory.child()
 	defer memory.close()
 	j := join.New(n, q.threads, memory)
-	err := q.isolated(func(q *query) error { return q.feed(n.Right, q.observe(n.Right, n, buildSink{j: j})) })
+	build := buildSink{j: j, text: q.text}
+	err := q.isolated(func(q *query) error { return q.feed(n.Right, q.observe(n.Right, n, build)) })
 	if err == nil {
 		q.addRuntimeFilters(j, n.Right, n.Left, memory)
 	}

@@ -58,7 +58,7 @@ func (s *sorter) worker(w int) (sinkWorker, error) {
 			sw.keys[i] = eval.New(k.Expr)
 		}
 	}
-	sw.room = vector.NewRoom(s.mem, sw.run)
+	sw.room, sw.keyRoom = vector.NewRoom(s.mem, sw.run), vector.NewRoom(s.mem, sw.add)
 	s.workers[w] = sw
 	return sw, nil
 }
@@ -71,7 +71,9 @@ type sortWorker struct {
 	limit  *threshold
 	text   textCutoff
 	memory int64
-	room   *vector.Room
+	trimAt int64 // that of the sorter, or more for this batch
+
+	room, keyRoom *vector.Room // for the strings of the threshold, and of the keys
 
 	candidates  []int32
 	markedParts int // the parts of rows that later marks do not count
@@ -80,11 +82,12 @@ type sortWorker struct {
 
 func (w *sortWorker) push(b *vector.Batch) error { return w.room.Run(b) }
 
+// run drops the rows that come after the threshold, and adds the others.
 func (w *sortWorker) run(b *vector.Batch) error {
 	if w.s.keep == 0 {
 		return errStop
 	}
-	trimAt := w.s.trimAt
+	w.trimAt = w.s.trimAt
 	if w.limit == nil {
 		w.adopt()
 	}
@@ -98,10 +101,15 @@ func (w *sortWorker) run(b *vector.Batch) error {
 			return err
 		}
 		if len(sel) > vector.Size/2 { // the rows come in reverse order, so a new threshold will not help
-			trimAt = max(trimAt, 4*vector.Size)
+			w.trimAt = max(w.trimAt, 4*vector.Size)
 		}
 		b.Select(sel)
 	}
+	return b.InParts(w.s.mem.BatchBytes(w.s.threads), w.keyRoom.Run)
+}
+
+// add stores the rows of b with their keys.
+func (w *sortWorker) add(b *vector.Batch) error {
 	if w.s.copies {
 		b = b.Copy()
 	}
@@ -127,7 +135,7 @@ func (w *sortWorker) run(b *vector.Batch) error {
 		return err
 	}
 	more := int64(w.rows.n) - w.s.keep
-	if w.s.keep > 0 && (more >= trimAt || more >= w.s.keep && w.memory > w.s.trimBytes()) {
+	if w.s.keep > 0 && (more >= w.trimAt || more >= w.s.keep && w.memory > w.s.trimBytes()) {
 		return w.trim(b.Stop)
 	}
 	return nil

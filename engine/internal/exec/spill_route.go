@@ -116,7 +116,10 @@ func (w *routeWorker) push(b *vector.Batch) error {
 	if b.Len() == 0 {
 		return nil
 	}
-	return w.room.Run(b)
+	if w.writer == nil {
+		return w.room.Run(b)
+	}
+	return b.InParts(w.k.spiller.text, w.room.Run)
 }
 
 func (w *routeWorker) morselDone(seq uint64) error {

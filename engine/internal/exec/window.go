@@ -19,7 +19,10 @@ func (q *query) window(n *plan.Window, s sink) error {
 	}
 	return q.blocking(n, s, func(m *Memory) (breaker, error) {
 		w, columns := window.New(n, q.threads, m)
-		return windowed{newProject(columns, q.opt.Memory, eachSink(w.Keep)), w, m}, nil
+		keep := eachSink(func(worker int, b *vector.Batch) error {
+			return b.InParts(q.text, func(b *vector.Batch) error { return w.Keep(worker, b) })
+		})
+		return windowed{newProject(columns, q.opt.Memory, keep), w, m}, nil
 	})
 }
 

@@ -21,7 +21,7 @@ func (q *query) pipelinedWindow(n *plan.Window, down sink) error {
 	s := &windowSink{ctx: ctx, fail: cancel, down: down, pipeline: p, memory: q.opt.Memory.child()}
 	defer s.memory.close()
 	s.most = q.opt.Memory.readAhead(heldBytes*int64(q.threads)) / int64(q.threads)
-	s.turn.L = &s.mu
+	s.turn.L, s.text = &s.mu, q.text
 	stop := context.AfterFunc(ctx, s.wake)
 	defer stop()
 	if q.losses != nil {
@@ -41,6 +41,7 @@ type windowSink struct {
 	tallies []pipelineWorker        // count the losses downstream, since rows may outlast their pipeline
 	down    sink
 	memory  *Memory
+	text    int64 // see Memory.BatchBytes
 	most    int64 // a worker with more bytes waits for its turn before its morsel ends
 
 	mu       sync.Mutex
@@ -112,7 +113,9 @@ type windowWorker struct {
 	final  bool  // no rows follow
 }
 
-func (w *windowWorker) push(b *vector.Batch) error {
+func (w *windowWorker) push(b *vector.Batch) error { return b.InParts(w.s.text, w.add) }
+
+func (w *windowWorker) add(b *vector.Batch) error {
 	if b.Len() == 0 {
 		return nil
 	}

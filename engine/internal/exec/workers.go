@@ -3,6 +3,7 @@ package exec
 import (
 	"context"
 	"errors"
+	"math"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
@@ -27,6 +28,9 @@ const fewWorkers = 2
 
 // Workers that take less than 1/crowdedDivisor of the budget are not why a query lacks memory.
 const crowdedDivisor = 16
+
+// The batches that the workers of an operator copy take 1/batchDivisor of the budget together.
+const batchDivisor = 16
 
 const readBuffers = "the buffers of a scan" // the label in out-of-memory errors
 
@@ -78,6 +82,16 @@ func (q *query) retryWithFewWorkers(n plan.Node, o *Options, err error) bool {
 	o.Threads = fewWorkers
 	o.Stats.forget(n)
 	return true
+}
+
+// BatchBytes returns the most strings and nested values that each of some workers may make or copy
+// for one batch. m may be nil.
+func (m *Memory) BatchBytes(workers int) int64 {
+	if m == nil {
+		return math.MaxInt64
+	}
+	all := m.limit / batchDivisor
+	return max(all/int64(workers), min(all, rangeText))
 }
 
 // sourceBytes returns the most memory that a worker takes to read one of the sources of n.

@@ -42,7 +42,11 @@ const (
 // NewRoom returns the room of a worker that passes batches to run. If run returns ErrRoom, it must
 // have had no effect.
 func NewRoom(budget column.Budget, run func(*Batch) error) *Room {
-	return &Room{budget: budget, run: run, share: max(sharedRoom/runtime.GOMAXPROCS(0), stepRoom)}
+	share := int64(sharedRoom / runtime.GOMAXPROCS(0))
+	if limited, ok := budget.(interface{ BatchBytes(workers int) int64 }); ok {
+		share = min(share, limited.BatchBytes(runtime.GOMAXPROCS(0)))
+	}
+	return &Room{budget: budget, run: run, share: int(max(share, stepRoom))}
 }
 
 // ShortRoom returns room for n bytes.
@@ -148,33 +152,52 @@ func (b *Batch) Lose(site any, l loss.Loss) {
 
 // Run passes b to the worker's function, as a whole or in parts.
 func (r *Room) Run(b *Batch) error {
+	if _, err := r.try(b); err != errSplit {
+		return err
+	}
+	for lo, rows := 0, b.n/2; lo < b.n; {
+		rows = min(rows, b.n-lo)
+		used, err := r.try(b.Part(lo, lo+rows))
+		if err == errSplit {
+			rows /= 2
+			continue
+		} else if err != nil {
+			return err
+		}
+		lo += rows
+		if used < r.share/4 {
+			rows *= 2
+		}
+	}
+	return nil
+}
+
+// errSplit says that a batch has had no effect, and must be passed in parts.
+var errSplit = errors.New("vector: the batch must be split")
+
+// try passes all of b to the worker's function, and returns the bytes that this has used.
+func (r *Room) try(b *Batch) (used int, err error) {
 	b.room, r.left, r.refused, r.undo = r, freeRoom, nil, r.undo[:0]
 	r.most, r.oneRow = r.share, b.n <= 1
 	if r.oneRow {
 		r.most = rowRoom
 	}
-	err := r.run(b)
+	err = r.run(b)
+	used = freeRoom + r.taken - r.left
 	r.Free()
 	b.room = nil
 	switch {
 	case err == nil || !errors.Is(err, ErrRoom):
-		return err
+		return used, err
 	case b.n <= 1 && r.refused != nil:
-		return r.refused
+		return used, r.refused
 	case b.n <= 1:
-		return errRowRoom
+		return used, errRowRoom
 	}
 	for _, undo := range r.undo {
 		undo()
 	}
-	for _, half := range [][]int32{Range(0, b.n/2), Range(b.n/2, b.n)} {
-		var part Batch
-		part.Sub(b, half)
-		if err := r.Run(&part); err != nil {
-			return err
-		}
-	}
-	return nil
+	return used, errSplit
 }
 
 // Own says that the strings of v will not be substrings of its arguments.

@@ -1,0 +1,74 @@
+package memory
+
+import (
+	"fmt"
+	"testing"
+
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
+)
+
+// countRows returns the number of rows of a query, and keeps none.
+func countRows(t *testing.T, e *Engine, query string) (n int) {
+	t.Helper()
+	rows, err := e.Query(t.Context(), query)
+	if err == nil {
+		for rows.Next() {
+			n++
+		}
+		err = rows.Close()
+	}
+	if err != nil {
+		t.Errorf("%s: %v", query, err)
+	}
+	return n
+}
+
+func TestOperatorsThatSpillSucceedWithManyThreads(t *testing.T) {
+	const rows = 300_000
+	e := OpenEngine(t, Options{Threads: 64, Memory: 12 << 20})
+	RowsOf(t, e, "CREATE TABLE t AS SELECT i, i * 7919 % 1000003 k, 'name ' || (i * 31) s FROM range(?) r(i)", rows)
+	for _, query := range []string{
+		"SELECT s, SUM(i) FROM t GROUP BY s",
+		"SELECT k * 1000003, COUNT(DISTINCT s) FROM t GROUP BY 1",
+		"SELECT s FROM t EXCEPT SELECT s || 'x' FROM t",
+		"SELECT i, s FROM t ORDER BY k",
+		"SELECT a.s, b.s FROM t a JOIN t b USING (k)",
+		"SELECT s, SUM(i) OVER (PARTITION BY i % 100 ORDER BY k) FROM t",
+	} {
+		if n := countRows(t, e, query); n != rows {
+			t.Errorf("%s: %d rows", query, n)
+		}
+	}
+}
+
+// Each batch refers to some 200 MB of text.
+func TestRepeatedLongTextsAreCopiedInParts(t *testing.T) {
+	const budget, rows = 16 << 20, 2000
+	const repeated = "(SELECT s, UNNEST(RANGE(1000)) j FROM t)"
+	for _, threads := range []int{2, 64} {
+		e := OpenEngine(t, Options{Threads: threads, Memory: budget})
+		RowsOf(t, e, "CREATE TABLE t AS SELECT i, REPEAT(MD5(i::TEXT), 3000) s FROM range(400) r(i)")
+		RowsOf(t, e, "DELETE FROM t WHERE i >= 2")
+		for _, query := range []string{
+			"SELECT s, j FROM " + repeated,
+			"SELECT s, ROW_NUMBER() OVER () FROM " + repeated,
+		} {
+			n := 0
+			if held := heldWhile(func() { n = countRows(t, e, query) }); held > 4*budget || n != rows {
+				t.Errorf("%s with %d threads: %d rows in %d MB", query, threads, n, held>>20)
+			}
+		}
+	}
+}
+
+func TestSortSpillsKeysWithALongCommonPrefix(t *testing.T) {
+	const rows = 600
+	e := OpenEngine(t, Options{Threads: 2, Memory: 8 << 20})
+	for _, keys := range []int{2, rows} {
+		query := fmt.Sprintf("SELECT REPEAT('x', 30000) || (i %% %d) s FROM range(%d) r(i) ORDER BY s", keys, rows)
+		if n := countRows(t, e, query); n != rows {
+			t.Errorf("%d keys: %d rows", keys, n)
+		}
+	}
+}
