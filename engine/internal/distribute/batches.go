@@ -35,6 +35,7 @@ type batchWriter struct {
 	dicts  map[*column.Dict]int // the numbers of the dictionaries that the reader has
 	out    func(block []byte) error
 	rows   int // a block is full at this number
+	most   int // or at these bytes of text
 	// compactor is nil if the reader may not know block dictionaries.
 	compactor *dictCompactor
 
@@ -56,14 +57,24 @@ const (
 	blockEnd   = 'e'
 )
 
-// A block is full when it has this many rows, or bytes of text.
+// A block is full when it has this many rows, or bytes of text, unless memory is short.
 const (
 	blockRows = 16 << 10
 	blockText = 1 << 20
 )
 
 func newBatchWriter(fields []column.Field, dicts map[*column.Dict]int, out func([]byte) error) *batchWriter {
-	return &batchWriter{fields: fields, dicts: dicts, out: out, rows: blockRows}
+	return &batchWriter{fields: fields, dicts: dicts, out: out, rows: blockRows, most: blockText}
+}
+
+// minBlockBytes is the least that the budget leaves for a block.
+const minBlockBytes = 64 << 10
+
+// fit makes the blocks of w so small that the budget has room for some writers in each worker.
+func (w *batchWriter) fit(o exec.Options, writers int) {
+	bytes := max(o.Memory.BatchBytes(o.ThreadCount())/int64(writers), minBlockBytes)
+	w.most = int(min(int64(w.most), bytes))
+	w.rows = int(min(int64(w.rows), bytes/int64(8*len(w.fields)+1)+1))
 }
 
 // tableDicts returns the columns of a table by their dictionaries, for those that s reads.
@@ -107,7 +118,7 @@ func (w *batchWriter) write(b *vector.Batch) error {
 		}
 		changed = changed || c.next != c.Dict
 	}
-	if n := b.Len(); text > blockText && n > 1 { // two blocks, because offsets have 32 bits
+	if n := b.Len(); text > w.most && n > 1 {
 		if err := w.write(b.Part(0, n/2)); err != nil {
 			return err
 		}
@@ -127,7 +138,7 @@ func (w *batchWriter) write(b *vector.Batch) error {
 	} else {
 		w.runs = append(w.runs, seqRun{b.Seq, b.Len()})
 	}
-	if w.n += b.Len(); w.n >= w.rows || w.text >= blockText {
+	if w.n += b.Len(); w.n >= w.rows || w.text >= w.most {
 		return w.flush()
 	}
 	return nil

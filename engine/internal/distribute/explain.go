@@ -105,7 +105,7 @@ func (t *Trace) Planned(ctx context.Context, n plan.Node) (string, error) {
 		s := t.stages[n.Stage-1]
 		return fmt.Sprintf("; stage %d%s", s.Number, places(s.parts)), nil
 	case *plan.Remote:
-		if _, err := t.units(ctx, n, n.Fragment, nil, nil, math.MaxInt); err != nil {
+		if _, err := t.units(ctx, n, &fragmentRun{node: n.Fragment}, math.MaxInt); err != nil {
 			return "", err
 		}
 		return places(t.runs[n].planned), nil

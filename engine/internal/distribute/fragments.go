@@ -58,7 +58,7 @@ func answer(ctx context.Context, n plan.Node, o exec.Options, out func([]byte) e
 	if !inOrder(n, o) {
 		return answerUnordered(ctx, n, o, out)
 	}
-	w, err := writerOf(ctx, n, out)
+	w, err := writerOf(ctx, n, o, out)
 	if err != nil {
 		return err
 	}
@@ -94,7 +94,7 @@ func answerUnordered(ctx context.Context, n plan.Node, o exec.Options, out func(
 	writers := make([]*batchWriter, o.ThreadCount())
 	for w := range writers {
 		var err error
-		if writers[w], err = writerOf(ctx, n, one); err != nil {
+		if writers[w], err = writerOf(ctx, n, o, one); err != nil {
 			return err
 		}
 	}
@@ -202,12 +202,14 @@ func firstScan(n plan.Node) *plan.Scan {
 }
 
 // writerOf returns a writer for the rows of a fragment.
-func writerOf(ctx context.Context, n plan.Node, out func([]byte) error) (*batchWriter, error) {
+func writerOf(ctx context.Context, n plan.Node, o exec.Options, out func([]byte) error) (*batchWriter, error) {
 	dicts, err := tableDicts(ctx, firstScan(n))
 	if err != nil {
 		return nil, err
 	}
-	return newBatchWriter(n.Fields(), dicts, out), nil
+	w := newBatchWriter(n.Fields(), dicts, out)
+	w.fit(o, 1)
+	return w, nil
 }
 
 // readerOf returns a reader for the rows that the writer of a fragment writes.

@@ -34,6 +34,7 @@ func scatter(ctx context.Context, s *fragment.Stage, o exec.Options, dicts map[*
 			if s.HasKeys() {
 				writer.rows = min(blockRows, max(vector.Size, scatterRows/len(to.parts)))
 			}
+			writer.fit(o, len(to.parts))
 			writer.compactor = &r.compactor
 			r.parts = append(r.parts, writer)
 		}

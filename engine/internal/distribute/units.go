@@ -20,8 +20,9 @@ type fragmentRun struct {
 	*replicas
 	runner  *Runner
 	node    plan.Node
-	text    []byte          // the encoded plan
-	marks   *fragment.Marks // may be nil: see fragment.EncodeMarked
+	text    []byte               // the encoded plan
+	marks   *fragment.Marks      // may be nil: see fragment.EncodeMarked
+	buffer  *exec.ResponseBuffer // nil if the fragment does not run
 	planned []part
 	done    []doneUnit // guarded by mu
 }
@@ -33,24 +34,25 @@ type doneUnit struct {
 	failed      bool
 }
 
-func (d *distributor) Units(ctx context.Context, n *plan.Remote, what plan.Node, room int) ([]exec.Unit, error) {
+func (d *distributor) Units(
+	ctx context.Context, n *plan.Remote, what plan.Node, room int, buffer *exec.ResponseBuffer,
+) ([]exec.Unit, error) {
 	text, marks, err := fragment.EncodeMarked(what)
 	if err != nil {
 		return nil, err
 	}
-	return d.units(ctx, n, what, text, marks, room)
+	return d.units(ctx, n, &fragmentRun{node: what, text: text, marks: marks, buffer: buffer}, room)
 }
 
-// units is Units for a fragment whose encoding is text.
-func (d *distributor) units(ctx context.Context, n *plan.Remote, what plan.Node, text []byte, marks *fragment.Marks, room int) ([]exec.Unit, error) {
-	scan := optimize.WithRuntimeFilter(leaf(what))
-	at, err := d.runner.replicasOf(ctx, scan)
-	if err != nil {
+// units is Units for the fragment of r, which it completes.
+func (d *distributor) units(ctx context.Context, n *plan.Remote, r *fragmentRun, room int) (_ []exec.Unit, err error) {
+	scan := optimize.WithRuntimeFilter(leaf(r.node))
+	r.runner = d.runner
+	if r.replicas, err = d.runner.replicasOf(ctx, scan); err != nil {
 		return nil, err
 	}
-	r := &fragmentRun{replicas: at, runner: d.runner, node: what, text: text, marks: marks}
 	d.trace.addRun(n, r)
-	switch what := what.(type) {
+	switch what := r.node.(type) {
 	case *plan.Top, *plan.Partial:
 		return r.byNode(scan.ChunkList())
 	case *plan.Limit: // the first chunks may be enough
@@ -211,11 +213,15 @@ func (r *fragmentRun) run(ctx context.Context, p part) ([]exec.Run, error) {
 // ask returns the rows in the blocks that fetch gets for a part, and records the result.
 func (r *fragmentRun) ask(ctx context.Context, p part, fetch func(ctx context.Context, out func([]byte) error) error) (runs []exec.Run, err error) {
 	d, in := doneUnit{part: p}, readerOf(ctx, r.node)
+	response := r.buffer.NewResponse(func(block []byte) ([]exec.Run, error) {
+		return readerOf(context.WithoutCancel(ctx), r.node).read(block) // the request has ended by then
+	})
 	err = fetch(ctx, func(block []byte) error {
 		if p.node.ID != r.runner.Node.ID() {
 			d.bytes += int64(len(block))
 		}
 		more, err := in.read(block)
+		response.Keep(block, more)
 		runs = append(runs, more...)
 		return err
 	})

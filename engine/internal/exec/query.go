@@ -175,6 +175,7 @@ func (q *query) feed(n plan.Node, s sink) error {
 		if err != nil {
 			return err
 		}
+		defer r.buffer.close()
 		return q.run(n, r, s)
 	case *plan.Exchange:
 		return q.exchange(n, s)

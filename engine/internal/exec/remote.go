@@ -26,8 +26,8 @@ type Distributor interface {
 	// Units cuts a fragment into parts that can run separately. It is that of n, but its Scan may
 	// have a condition in RuntimeFilter. If the rows of the fragment stream, each part has
 	// consecutive rows of the table, and the parts are in the order of the rows. Such a part may fetch
-	// the rows of its neighbours, too, but of no more than room chunks.
-	Units(ctx context.Context, n *plan.Remote, fragment plan.Node, room int) ([]Unit, error)
+	// the rows of its neighbours, too, but of no more than room chunks. All rows must pass buffer.
+	Units(ctx context.Context, n *plan.Remote, fragment plan.Node, room int, buffer *ResponseBuffer) ([]Unit, error)
 }
 
 // Distributed is the part of a plan that the coordinator runs after the stages.
@@ -43,24 +43,29 @@ type Unit func(ctx context.Context) ([]Run, error)
 
 // Run has rows with the same Seq that are buffered until they are read.
 type Run struct {
-	Seq    uint64
-	Rows   int
-	arrays []*column.Array
-	lo     int
+	Seq     uint64
+	Rows    int
+	arrays  []*column.Array
+	lo      int
+	spilled *spilledRun // nil unless the rows are in a file of a ResponseBuffer
 }
 
 // WindowRun returns a Run with the rows lo to lo+n of arrays.
-func WindowRun(seq uint64, arrays []*column.Array, lo, n int) Run { return Run{seq, n, arrays, lo} }
+func WindowRun(seq uint64, arrays []*column.Array, lo, n int) Run {
+	return Run{Seq: seq, Rows: n, arrays: arrays, lo: lo}
+}
 
 // SortRuns sorts runs by Seq. Those with the same Seq keep their order.
 func SortRuns(runs []Run) {
 	slices.SortStableFunc(runs, func(a, b Run) int { return cmp.Compare(a.Seq, b.Seq) })
 }
 
-// bytes returns the memory of the rows.
-func (r *Run) bytes() (n int64) {
-	for _, a := range r.arrays {
-		n += a.Size() * int64(r.Rows) / int64(max(a.N, 1))
+// runBytes returns the memory of the rows of some runs.
+func runBytes(runs []Run) (n int64) {
+	for _, r := range runs {
+		for _, a := range r.arrays {
+			n += a.Size() * int64(r.Rows) / int64(max(a.N, 1))
+		}
 	}
 	return n
 }
@@ -97,6 +102,7 @@ type remote struct {
 	own   bool // the batches have their own Seq
 	ahead int  // see unitsAhead
 
+	buffer  *ResponseBuffer
 	batches []vector.Batch // one for each worker
 	losses  loss.Tally     // shared by all units
 
@@ -123,12 +129,13 @@ func newRemoteSource(q *query, n *plan.Remote) (*remote, error) {
 	scan := n.Scan()
 	chunk := 1 + scan.Rows()/int64(max(len(scan.ChunkList()), 1))*int64(len(n.Fields()))*valueBytes
 	room := int(max(q.opt.Memory.readAhead(maxChunksAhead*chunk)/chunk, 1))
-	units, err := q.opt.Remote.Units(q.ctx, n, fragment, max(room/2, 1))
+	buffer := newResponseBuffer(q.opt)
+	units, err := q.opt.Remote.Units(q.ctx, n, fragment, max(room/2, 1), buffer)
 	if err != nil {
 		return nil, err
 	}
 	_, top := n.Fragment.(*plan.Top)
-	r := &remote{q: q, node: n, units: units, own: top, ahead: unitsAhead}
+	r := &remote{q: q, node: n, units: units, own: top, ahead: unitsAhead, buffer: buffer}
 	if _, state := n.Fragment.(*plan.Partial); !state && !top {
 		r.ahead = min(unitsAhead, room)
 	}
@@ -172,9 +179,7 @@ func (r *remote) run(unit Unit) (res unitResult, err error) {
 	}
 	res.hasFailed = losses.HasFailure()
 	r.losses.Sum(losses.TakeWarnings()...)
-	for _, run := range res.runs {
-		res.bytes += run.bytes()
-	}
+	res.bytes = runBytes(res.runs)
 	if err := r.q.opt.Memory.Grow(res.bytes, "the answer of a node"); err != nil {
 		return unitResult{}, err
 	}
@@ -196,13 +201,19 @@ func (r *remote) read(ctx context.Context, w, m int, push func(*vector.Batch) er
 			loss.From(r.q.ctx).Merge(loss.Failure)
 		}
 		defer r.q.opt.Memory.Shrink(res.bytes)
+		defer r.buffer.bytes.Add(-res.bytes)
 		all = append(all, res.runs...)
 	}
 	if r.own {
 		SortRuns(all)
 	}
+	var loader runLoader
 	for i := range all {
-		if err := all[i].readInto(&r.batches[w], push); err != nil {
+		run, err := loader.load(&all[i])
+		if err != nil {
+			return err
+		}
+		if err := run.readInto(&r.batches[w], push); err != nil {
 			return err
 		}
 		all[i] = Run{} // lets the garbage collector free the run
