@@ -13,7 +13,7 @@ import (
 )
 
 // Memory returns the bytes that this process may take: the memory of the machine, or less if a
-// container, its service or GOMEMLIMIT limits it. If the system does not tell, it is 4 GiB.
+// container, its service, ulimit or GOMEMLIMIT limits it. If the system does not tell, it is 4 GiB.
 func Memory() int64 { return min(systemMemory(), goMemLimit) }
 
 // systemMemory is Memory without regard to GOMEMLIMIT.
@@ -22,7 +22,7 @@ func systemMemory() int64 {
 	if all <= 0 {
 		all = 4 << 30
 	}
-	return min(all, limit(os.DirFS("/"), ownGroups()))
+	return min(all, limit(os.DirFS("/"), ownGroups()), processLimit())
 }
 
 // ownGroups are looked up once, as the Go runtime does for CPU limits. Their limits may change.
