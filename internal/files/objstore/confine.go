@@ -35,6 +35,15 @@ func localPath(address string) (path string, ok bool) {
 	return path, ok
 }
 
+// OnThisMachine returns the path on this machine that a path or a Local address stands for. ok is
+// false for a URL. Only a Guard may open the path of a Local address.
+func OnThisMachine(address string) (path string, ok bool) {
+	if !Is(address) {
+		return address, true
+	}
+	return localPath(address)
+}
+
 // direct reads a local file, which needs no cache.
 type direct struct{ Object }
 

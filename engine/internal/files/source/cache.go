@@ -38,6 +38,9 @@ type Cache struct {
 	uses   int             // number of uses so far
 	ranges []*parsedRanges // the last was used last
 
+	sweeper *time.Timer // nil unless a sweep is due; see stale.go
+	closed  bool
+
 	shared  sync.Map       // the sharedTables, by ID
 	sharing sync.WaitGroup // the requests that keep them open on other nodes
 
@@ -46,6 +49,7 @@ type Cache struct {
 
 // entry is a file that has been used as a table.
 type entry struct {
+	key      string
 	lock     chan struct{} // a lock: held while a statement looks up the table or reads the file
 	reads    int
 	how      string                     // the options of the last read
@@ -56,9 +60,10 @@ type entry struct {
 	division atomic.Pointer[division]   // that of the last share, or nil
 
 	// The mu of Cache guards these.
-	cached     *cached  // nil if there is none
-	pending    *sampled // the files to load when the engine is idle, or nil
-	pendingUse int      // the number of the use that asked for that
+	local      *localFiles // the files as they were last read, or nil
+	cached     *cached     // nil if there is none
+	pending    *sampled    // the files to load when the engine is idle, or nil
+	pendingUse int         // the number of the use that asked for that
 }
 
 // cached is the table of a text file, or an open Parquet or Arrow file.
@@ -70,6 +75,7 @@ type cached struct {
 
 	lost    *losses       // what was lost when the file was read
 	stamp   sor.Stamp     // the file's stamp before it was read
+	local   *localFiles   // likewise; may be nil
 	settled bool          // the file was old enough for its stamp to show every later change
 	disk    *cluster.Node // caches the unpacked columns; nil if the table is in memory
 	used    int           // number of its last use
@@ -111,7 +117,7 @@ func (c *Cache) text(ctx context.Context, set fileSet, some *projection) (Table,
 	if err != nil {
 		return nil, nil, err
 	}
-	f := c.entry(key)
+	f := c.entry(key, path)
 	select {
 	case f.lock <- struct{}{}:
 		defer func() { <-f.lock }()
@@ -131,6 +137,7 @@ func (c *Cache) text(ctx context.Context, set fileSet, some *projection) (Table,
 	if once && f.lost != nil && f.lost.SameFile(stamp) {
 		return nil, nil, fmt.Errorf("read %s: it can be read only once, and the statement that read it has failed", path)
 	}
+	k.local = localFilesOf(path)
 	f.reads++
 	f.how = set.writtenOptions()
 	name := fmt.Sprintf("%s#%d", key, f.reads)
@@ -248,6 +255,7 @@ func (c *Cache) columnFile(ctx context.Context, path string, how *sor.Options, t
 		} else if t != nil {
 			return t.(*columnfile.File), nil
 		}
+		k.local = localFilesOf(stamped)
 	}
 	if k.columns, err = columnfile.Open(ctx, input.Found(path, table).With(how), c.budget); err != nil {
 		return nil, err
@@ -257,20 +265,42 @@ func (c *Cache) columnFile(ctx context.Context, path string, how *sor.Options, t
 		k.columns.Incomplete = &c.idle.wanted
 	}
 	k.columns.EvictUnused = func(since time.Time) bool { return c.evictUnused(since, k) }
-	t, _, err := c.add(ctx, c.entry(key), k)
+	t, _, err := c.add(ctx, c.entry(key, stamped), k)
 	columns, _ := t.(*columnfile.File)
 	return columns, err
 }
 
-// entry returns the entry with a key. If there is none, it makes one.
-func (c *Cache) entry(key string) *entry {
+// entry returns the entry with a key. If there is none, it makes one for the files of a path.
+func (c *Cache) entry(key, path string) *entry {
+	c.mu.Lock()
+	f := c.files[key]
+	c.uses++ // the file that was used last may be evicted for this one
+	c.mu.Unlock()
+	if f != nil {
+		return f
+	}
+	f = &entry{key: key, lock: make(chan struct{}, 1), local: localFilesOf(path)}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.files[key] == nil {
-		c.files[key] = &entry{lock: make(chan struct{}, 1)}
+	return c.insert(f)
+}
+
+// insert adds f unless there is an entry with its key, and returns the one that c then has. The
+// caller must hold c.mu.
+func (c *Cache) insert(f *entry) *entry {
+	if c.files[f.key] == nil {
+		c.files[f.key] = f
+		c.sweepLater(f.local)
 	}
-	c.uses++ // the file that was used last may be evicted for this one
-	return c.files[key]
+	return c.files[f.key]
+}
+
+// remove deletes an entry, and releases its table. The caller must hold c.mu.
+func (c *Cache) remove(key string) {
+	if f := c.files[key]; f.cached != nil {
+		_ = f.release() // releasing a table that was only read loses nothing
+	}
+	delete(c.files, key)
 }
 
 // unique returns a name for a table in memory that no other has.
@@ -323,6 +353,7 @@ const maxOpen = 100
 func (c *Cache) add(ctx context.Context, f *entry, k *cached) (Table, *losses, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	f = c.insert(f) // it may have been removed meanwhile
 	if f.cached != nil {
 		_ = f.release() // releasing a table that was only read loses nothing
 	}
@@ -330,10 +361,10 @@ func (c *Cache) add(ctx context.Context, f *entry, k *cached) (Table, *losses, e
 		c.releaseOnDisk()
 	}
 	if key, open := c.oldest(func(k *cached) bool { return k.columns != nil }); open >= maxOpen {
-		_ = c.files[key].release()
-		delete(c.files, key)
+		c.remove(key)
 	}
-	f.cached, f.pending = k, nil
+	f.cached, f.pending, f.local = k, nil, k.local
+	c.sweepLater(f.local)
 	if k.some != nil {
 		c.loadWhenIdle(f, k.some.sampled, columnfile.CachePolicyOf(ctx))
 	}
@@ -449,6 +480,10 @@ func (c *Cache) Close() error {
 	c.sharing.Wait()
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.closed = true
+	if c.sweeper != nil {
+		c.sweeper.Stop()
+	}
 	for _, p := range c.ranges {
 		p.evict()
 	}

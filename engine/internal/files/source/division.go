@@ -64,7 +64,7 @@ func (c *Cache) divisionOf(ctx context.Context, f *file, count int) (*division, 
 	if err != nil {
 		return nil, err
 	}
-	cached := &c.entry(key).division
+	cached := &c.entry(key, f.path).division
 	if known := cached.Load(); known != nil && known.stamp == stamp && known.count == count {
 		return known, nil
 	}
@@ -153,7 +153,7 @@ func (d *division) describe(first *sample) {
 func (d *division) table(c *Cache, f fileSet, in *text, cuts []sor.Slice, cols []int) *textTable {
 	return &textTable{
 		fileSet: f, cache: c, fields: d.fields, kinds: d.kinds, cols: cols, schema: d.layout.schema, cuts: cuts,
-		text: func() (*text, error) { return in, nil }, parsed: c.parsedRanges(fmt.Sprint(d.key, cuts)),
+		text: func() (*text, error) { return in, nil }, parsed: c.parsedRanges(fmt.Sprint(d.key, cuts), f.path),
 	}
 }
 

@@ -9,7 +9,7 @@
 //
 // The [Cache] of an engine has the tables of text files and the open Parquet and Arrow files, for
 // later statements. In a cluster it also shares large files with the other nodes, as tables whose
-// chunks any of them can read.
+// chunks any of them can read. It notices by itself when local files are deleted (stale.go).
 //
 // # Streams
 //

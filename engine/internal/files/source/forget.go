@@ -6,13 +6,9 @@ import "strings"
 func (c *Cache) Forget(path string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for key, f := range c.files {
-		if !strings.HasPrefix(key, path) {
-			continue
+	for key := range c.files {
+		if strings.HasPrefix(key, path) {
+			c.remove(key)
 		}
-		if f.cached != nil {
-			_ = f.release() // releasing a table that was only read loses nothing
-		}
-		delete(c.files, key)
 	}
 }

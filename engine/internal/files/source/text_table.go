@@ -98,7 +98,7 @@ func (c *Cache) newTextTable(ctx context.Context, path string, of description) (
 	t := &textTable{fileSet: set, cache: c, id: of.ID, fields: d.Fields, cols: d.Cols, schema: d.Schema, cuts: sor.Cut(d.Size, sor.Options{}, d.Ranges, 1)}
 	t.text = sync.OnceValues(func() (*text, error) { return c.openText(ctx, set, of.Version) })
 	d.Cols = nil // queries on other columns share the ranges
-	t.parsed = c.parsedRanges(fmt.Sprint(path, of.Version, string(cluster.Encode(d))))
+	t.parsed = c.parsedRanges(fmt.Sprint(path, of.Version, string(cluster.Encode(d))), path)
 	return t, nil
 }
 
@@ -260,6 +260,7 @@ type parsedRanges struct {
 	cache *Cache // the cache's mu guards the fields below
 
 	columns map[[2]int]parsedColumn // the key is a range and a column; nil after eviction
+	local   *localFiles             // may be nil
 	bytes   int64
 	used    int // see cached.used
 
@@ -272,8 +273,10 @@ type parsedColumn struct {
 	array *column.Array // nil if there is no room
 }
 
-// parsedRanges returns the cache with a key, and makes it the one that was used last.
-func (c *Cache) parsedRanges(key string) *parsedRanges {
+// parsedRanges returns the cache with a key, and makes it the one that was used last. The
+// ranges are those of the files of a path.
+func (c *Cache) parsedRanges(key, path string) *parsedRanges {
+	local := localFilesOf(path)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	p := &parsedRanges{key: key, cache: c, columns: map[[2]int]parsedColumn{}, suspects: map[int][]sor.Suspect{}}
@@ -281,9 +284,11 @@ func (c *Cache) parsedRanges(key string) *parsedRanges {
 		p = c.ranges[i]
 		c.ranges = slices.Delete(c.ranges, i, i+1)
 	} else if len(c.ranges) == maxOpen {
-		c.ranges[0].evict()
-		c.ranges[0].columns, c.ranges = nil, c.ranges[1:]
+		c.ranges[0].close()
+		c.ranges = c.ranges[1:]
 	}
+	p.local = local
+	c.sweepLater(local)
 	c.uses++
 	c.ranges, p.used = append(c.ranges, p), c.uses
 	return p
@@ -316,4 +321,10 @@ func (p *parsedRanges) evict() {
 	}
 	p.cache.budget.Shrink(p.bytes)
 	p.bytes = 0
+}
+
+// close is evict for good.
+func (p *parsedRanges) close() {
+	p.evict()
+	p.columns = nil
 }
