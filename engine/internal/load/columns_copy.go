@@ -2,6 +2,7 @@ package load
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/files/input"
@@ -21,6 +23,8 @@ import (
 	"github.com/eau2db/eau2/internal/files/fileset"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/system/budget"
+	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/types/shapes"
 	"github.com/eau2db/eau2/internal/types/sqltype"
@@ -37,6 +41,9 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	}
 	from.Partitions = from.Partitions.As(o.Columns)
 	o.partitions = from.Partitions
+	memory := exec.MemoryOf(ctx, l.Runner.Memory)
+	from.Limits = buffers.NewLimits(memory.Limit())
+	from.Limits.Expands = true
 	r, size, err := from.With(&o.Options).Reader(ctx, in, l.Dir, l.Runner.Memory)
 	if err != nil {
 		return fail(err)
@@ -149,11 +156,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	}
 	c.nulls, c.changes = make([]nullCell, r.Chunks()), make([]readoptions.Findings, r.Chunks())
 	var lost loss.Tally
-	g, gctx := task.WithContext(loss.With(ctx, &lost))
-	for range min(max(r.Chunks(), 1), l.Runner.ThreadsFor(ctx)) {
-		g.Work(gctx, c.run)
-	}
-	if err := g.Wait(); err != nil {
+	if err := c.runWorkers(loss.With(ctx, &lost), l.Runner.ThreadsFor(ctx), memory); err != nil {
 		return fail(err)
 	}
 	c.reportNull()
@@ -203,6 +206,41 @@ type columnCopy struct {
 	report    *sor.Report
 	accounted int64 // rows of the file
 	written   int   // chunks of the table
+}
+
+// runWorkers copies all chunks, with up to as many workers as there are threads.
+func (c *columnCopy) runWorkers(ctx context.Context, threads int, memory *exec.Memory) error {
+	dicts := budget.NewShare(memory, memory.Limit()/2, "the dictionaries of a load")
+	defer dicts.Release()
+	for _, d := range c.dicts {
+		if d != nil {
+			d.Ask(dicts.Grow)
+		}
+	}
+	var size buffers.Size
+	for _, col := range c.cols {
+		own := c.r.ColumnSize(col)
+		own.Kept, own.Scratch = 0, own.Scratch+own.Kept+2*own.Array // the decoder and the builder
+		size = size.Add(own)
+	}
+	each := size.Array + size.Array/2 + size.Scratch // the table packs the arrays
+	workers := schedule.Workers(min(c.r.Chunks(), threads), memory.Limit(), each)
+	// A table in memory may take the other three quarters. One worker runs in any case.
+	taken := min(int64(workers)*each, memory.Limit()/4)
+	err := memory.Grow(taken, "the buffers of a load")
+	switch {
+	case errors.Is(err, exec.ErrOutOfMemory):
+		workers = 1
+	case err != nil:
+		return err
+	default:
+		defer memory.Shrink(taken)
+	}
+	g, ctx := task.WithContext(ctx)
+	for range workers {
+		g.Work(ctx, c.run)
+	}
+	return g.Wait()
 }
 
 // run copies chunks until there are none left.

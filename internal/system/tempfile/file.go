@@ -1,6 +1,7 @@
 package tempfile
 
 import (
+	"context"
 	"errors"
 	"io"
 	"os"
@@ -99,21 +100,46 @@ func (f *File) release() {
 	}
 }
 
-// Mapping is the content of a File as read-only memory. It stays valid, and counts in the Space,
-// until its own Close.
+// Mapping is the content of a File as memory. It stays valid, and counts in the Space, until its
+// own Close.
 type Mapping struct {
 	file  *File
 	bytes []byte
 	unmap func([]byte) error // nil if the bytes are a copy
 }
 
-// Map returns the present content of the file.
-func (f *File) Map() (m *Mapping, err error) {
+// Map returns the present content of the file, which must not be changed.
+func (f *File) Map() (*Mapping, error) { return f.mapAs(false) }
+
+// MapZeros returns size zero bytes that may be changed, and that the system can move to disk.
+func (s *Space) MapZeros(ctx context.Context, size int64) (*Mapping, error) {
+	if mmap == nil {
+		return nil, errors.New("this system does not map temporary files")
+	}
+	f, err := s.CreateTemp()
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	// Writing to a hole would end the process if the disk is full.
+	zeros := make([]byte, min(size, 256<<10))
+	for left := size; left > 0; left -= int64(len(zeros)) {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		if _, err := f.Append(zeros[:min(left, int64(len(zeros)))]); err != nil {
+			return nil, err
+		}
+	}
+	return f.mapAs(true)
+}
+
+func (f *File) mapAs(writable bool) (m *Mapping, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	m = &Mapping{file: f}
 	if file, ok := f.storage.(*os.File); ok && mmap != nil && f.size > 0 {
-		m.bytes, m.unmap, err = mmap(file, f.size)
+		m.bytes, m.unmap, err = mmap(file, f.size, writable)
 	} else {
 		m.bytes = make([]byte, f.size)
 		_, err = io.ReadFull(io.NewSectionReader(f.storage, 0, f.size), m.bytes)
@@ -126,7 +152,7 @@ func (f *File) Map() (m *Mapping, err error) {
 }
 
 // mmap maps a file. It is nil on systems where Map reads the file instead.
-var mmap func(f *os.File, size int64) (b []byte, unmap func([]byte) error, err error)
+var mmap func(f *os.File, size int64, writable bool) (b []byte, unmap func([]byte) error, err error)
 
 // Bytes returns the content.
 func (m *Mapping) Bytes() []byte { return m.bytes }

@@ -8,11 +8,15 @@ import (
 )
 
 func init() {
-	mmap = func(f *os.File, size int64) ([]byte, func([]byte) error, error) {
+	mmap = func(f *os.File, size int64, writable bool) ([]byte, func([]byte) error, error) {
 		if size != int64(int(size)) {
 			return nil, nil, os.NewSyscallError("mmap", syscall.EFBIG)
 		}
-		b, err := syscall.Mmap(int(f.Fd()), 0, int(size), syscall.PROT_READ, syscall.MAP_SHARED)
+		protection := syscall.PROT_READ
+		if writable {
+			protection |= syscall.PROT_WRITE
+		}
+		b, err := syscall.Mmap(int(f.Fd()), 0, int(size), protection, syscall.MAP_SHARED)
 		return b, syscall.Munmap, os.NewSyscallError("mmap", err)
 	}
 }

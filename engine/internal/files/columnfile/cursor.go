@@ -23,8 +23,10 @@ type fileCursor struct {
 	query    uint64
 	caches   bool                     // the current read
 	decoders map[int]*parquet.Decoder // keyed by column
-	coded    []int                    // see PreferCodes
-	lost     loss.Tally               // the losses of the current read
+	kept     map[int]int64            // what each of them keeps for the next chunk
+	allKept  int64
+	coded    []int      // see PreferCodes
+	lost     loss.Tally // the losses of the current read
 
 	intervals parquet.Intervals
 }
@@ -49,7 +51,7 @@ func (r *fileCursor) Expect(int64) {}
 
 // Cursor returns a cursor, which caches what it reads if the CachePolicy of ctx says so.
 func (f *File) Cursor(ctx context.Context) column.Cursor {
-	return &fileCursor{file: f, policy: CachePolicyOf(ctx), decoders: map[int]*parquet.Decoder{}}
+	return &fileCursor{file: f, policy: CachePolicyOf(ctx), decoders: map[int]*parquet.Decoder{}, kept: map[int]int64{}}
 }
 
 // Column returns a column of a chunk.
@@ -73,6 +75,8 @@ func (r *fileCursor) Close() {
 		d.Close()
 	}
 	clear(r.decoders)
+	clear(r.kept)
+	r.allKept = 0
 }
 
 func (r *fileCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*column.Array, error) {
@@ -134,6 +138,7 @@ func (r *fileCursor) decode(ctx context.Context, c *fileColumn, chunk, col int, 
 		d.KeepsUUIDs, d.Intervals = true, &r.intervals
 		r.decoders[col] = d
 	}
+	defer r.limitKept(col, d)
 	if col >= r.file.width {
 		return r.file.decodeTimes(ctx, d, chunk, col-r.file.width, rows)
 	}
@@ -163,6 +168,16 @@ func (r *fileCursor) decode(ctx context.Context, c *fileColumn, chunk, col int, 
 	a.Transient = true
 	c.builders.Put(b)
 	return a, nil
+}
+
+// limitKept makes the decoder of a column forget its pages, if those of all columns take too much.
+func (r *fileCursor) limitKept(col int, d *parquet.Decoder) {
+	others := r.allKept - r.kept[col]
+	if others > 0 && others+d.Kept() > r.file.limits.Large() {
+		d.Forget()
+	}
+	r.kept[col] = d.Kept()
+	r.allKept = others + r.kept[col]
 }
 
 // isShort reports whether a has plain strings, and those that are not empty are short.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/internal/files/fileset"
@@ -31,6 +32,8 @@ type File struct {
 	name        string
 	typed       bool     // see contract.Traits
 	declared    sync.Map // the sqltype.Declaration of each column, once it is asked for
+	sizes       sync.Map // the buffers.Size of each column, likewise
+	limits      buffers.Limits
 	in          *sor.Input
 	rows        int64
 	memory      *exec.Memory                 // the budget for the cache
@@ -43,9 +46,10 @@ type File struct {
 }
 
 var (
-	_ contract.LeafTable    = (*File)(nil)
-	_ contract.CursorTable  = (*File)(nil)
-	_ contract.HintedCursor = (*fileCursor)(nil)
+	_ contract.LeafTable     = (*File)(nil)
+	_ contract.CursorTable   = (*File)(nil)
+	_ contract.BufferedTable = (*File)(nil)
+	_ contract.HintedCursor  = (*fileCursor)(nil)
 )
 
 // fileColumn is a column of a File, since it was last evicted. The codes of its strings never
@@ -80,7 +84,7 @@ func Open(ctx context.Context, from input.Files, memory *exec.Memory) (*File, er
 	if err != nil {
 		return nil, err
 	}
-	f := &File{name: from.Name, typed: from.Table != nil, in: in, memory: memory}
+	f := &File{name: from.Name, typed: from.Table != nil, in: in, memory: memory, limits: from.Limits}
 	if f.Reader, _, err = from.Reader(ctx, in, "", memory); err != nil {
 		return nil, errors.Join(fileset.Wrap("read", f.name, err), in.Close())
 	}
@@ -117,6 +121,19 @@ func (f *File) files(chunks []int) (some, all int) {
 		return t.Files(chunks)
 	}
 	return 1, 1
+}
+
+// WorkerBytes implements contract.BufferedTable. The chunks were cut for the engine's budget.
+func (f *File) WorkerBytes(cols []int, _ int64) int64 {
+	var all buffers.Size
+	for _, col := range cols {
+		size, ok := f.sizes.Load(col)
+		if !ok {
+			size, _ = f.sizes.LoadOrStore(col, f.ColumnSize(col%f.width))
+		}
+		all = all.Add(size.(buffers.Size))
+	}
+	return f.limits.WorkerBytes(all)
 }
 
 // Rows returns the number of rows.
@@ -233,9 +250,13 @@ func (f *File) reserve(c *fileColumn, n int64) error {
 	f.take(c, n)
 	if c.evicted {
 		f.take(c, -n)
+		return errEvicted
 	}
 	return nil
 }
+
+// errEvicted stops the growth of a dictionary that no budget counts any more.
+var errEvicted = errors.New("the column was evicted")
 
 // take counts n bytes that c has reserved, or releases -n.
 func (f *File) take(c *fileColumn, n int64) {

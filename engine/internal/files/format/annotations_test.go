@@ -38,7 +38,7 @@ func parquetOfDurations(t *testing.T, typ arrow.DataType, n int64) Reader {
 	if err != nil || w.AppendKeyValueMetadata("ARROW:schema", base64.StdEncoding.EncodeToString(schemaMessage(t, typ))) != nil || w.Close() != nil {
 		t.Fatal("the file cannot be written", err)
 	}
-	r, err := openReader("a.parquet", bytes.NewReader(b.Bytes()))
+	r, err := openReader(t.Context(), "a.parquet", bytes.NewReader(b.Bytes()), smallLimits())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,6 +1,8 @@
 package format
 
 import (
+	"slices"
+
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
@@ -145,7 +147,12 @@ func appendCoded(b *column.Builder, f arrow.Field, values arrow.Array, lo, hi in
 		index[i], used = uint32(v), max(used, v)
 	}
 	all := column.NewBuilder(b.Type(), nil)
-	appendArrow(all, f, values, 0, min(used, values.Len())) // a damaged file may claim any length
+	used = min(used, values.Len()) // a damaged file may claim any length
+	if decodedBytes(values, 0, used) > stringBatchBytes && !isNestedArrow(values.DataType()) {
+		appendUsed(all, f, values, index)
+	} else {
+		appendArrow(all, f, values, 0, used)
+	}
 	d := all.Finish()
 	if d.Type != column.String {
 		for _, v := range index {
@@ -166,4 +173,25 @@ func appendCoded(b *column.Builder, f arrow.Field, values arrow.Array, lo, hi in
 		}
 	}
 	b.ExtendRepeated(d.Data, start, end, index)
+}
+
+// appendUsed appends only those values of a large dictionary that index has, and renumbers index.
+func appendUsed(b *column.Builder, f arrow.Field, values arrow.Array, index []uint32) {
+	numbers := make([]uint32, min(int(slices.Max(index)), values.Len())+1)
+	for _, v := range index {
+		numbers[v] = min(v, 1)
+	}
+	for lo := 1; lo < len(numbers); lo++ {
+		hi := lo
+		for ; hi < len(numbers) && numbers[hi] != 0; hi++ {
+			numbers[hi] = uint32(b.Len() + hi - lo + 1)
+		}
+		if hi > lo {
+			appendArrow(b, f, values, lo-1, hi-1)
+		}
+		lo = hi
+	}
+	for i, v := range index {
+		index[i] = numbers[v]
+	}
 }

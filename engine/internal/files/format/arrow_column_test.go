@@ -30,7 +30,7 @@ func fromJSON(t testing.TB, typ arrow.DataType, values string) arrow.Array {
 // shown returns what eau2 makes of the only column of a file: its type, and its values.
 func shown(t *testing.T, name string, file []byte) []string {
 	t.Helper()
-	r, err := openReader(name, bytes.NewReader(file))
+	r, err := openReader(t.Context(), name, bytes.NewReader(file), smallLimits())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -158,7 +158,7 @@ func TestWrittenColumnsHaveDifferentNames(t *testing.T) {
 			continue
 		}
 		file := written(t, f.Name, Options{}, []string{"a", "a", "a_2"}, batch([]column.Value{one, one, one}))
-		r, err := f.Open(strings.NewReader(file))
+		r, err := f.Open(t.Context(), strings.NewReader(file), smallLimits())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -214,7 +214,7 @@ func smallArrowFiles(t testing.TB) (files [][]byte) {
 
 // readArrow reads each column of a file up to its first error.
 func readArrow(t *testing.T, file []byte) error {
-	r, err := openArrow(bytes.NewReader(file))
+	r, err := openArrow(t.Context(), bytes.NewReader(file), smallLimits())
 	if err != nil {
 		return err
 	}

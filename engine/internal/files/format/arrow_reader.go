@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"math"
 	"slices"
 	"sync"
@@ -18,6 +17,7 @@ import (
 	flatbuffers "github.com/google/flatbuffers/go"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/engine/internal/files/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/types/shapes"
@@ -38,6 +38,11 @@ type arrowReader struct {
 	records []arrowMessage
 	chunks  []arrowChunk
 
+	limits     buffers.Limits
+	sizes      []int64 // the most bytes of each column in a chunk
+	recordSize int64   // the most bytes of a record on the heap
+	isCut      bool
+
 	mu     sync.Mutex
 	recent map[int]weak.Pointer[arrowRecord] // the records that are read now, by number
 }
@@ -46,42 +51,37 @@ type arrowReader struct {
 type arrowMessage struct {
 	at, size int64
 	dicts    int // number of messages with dictionaries before it
+	arrowContent
 }
 
 // arrowChunk is a range of the rows of a record.
 type arrowChunk struct{ record, lo, n int }
 
-// arrowRecord is a record that is read once.
-type arrowRecord struct {
-	read  sync.Once
-	batch arrow.RecordBatch
-	err   error
-}
-
-func openArrow(s Source) (Reader, error) {
+func openArrow(ctx context.Context, s Source, l buffers.Limits) (Reader, error) {
 	r := &arrowReader{source: s, views: map[any]int{}, recent: map[int]weak.Pointer[arrowRecord]{}}
 	if err := recovering(r.open); err != nil {
 		return nil, err
 	}
-	return r, recovering(r.widen)
+	return r, r.limit(ctx, l)
 }
 
 // widen gives columns the types that their numbers need. Only the numbers tell: Arrow has no
 // statistics.
-func (r *arrowReader) widen() error {
+func (r *arrowReader) widen(ctx context.Context) error {
 	if !slices.ContainsFunc(r.schema.Fields(), mayBeWide) {
 		return nil
 	}
 	for i := range r.records {
-		record := r.record(i)
-		if record.err != nil {
-			return record.err
-		}
-		for col, a := range record.batch.Columns() {
-			t := sqltype.NewType(r.fields[col].Type, r.kinds.At(col))
-			t = widened(withHugeIntegers(t, r.schema.Field(col)), a)
-			r.fields[col].Type = t.Storage
-			r.kinds.Set(col, t.Kind)
+		err := r.withRecord(ctx, i, func(record arrow.RecordBatch) {
+			for col, a := range record.Columns() {
+				t := sqltype.NewType(r.fields[col].Type, r.kinds.At(col))
+				t = widened(withHugeIntegers(t, r.schema.Field(col)), a)
+				r.fields[col].Type = t.Storage
+				r.kinds.Set(col, t.Kind)
+			}
+		})
+		if err != nil {
+			return err
 		}
 	}
 	r.addUnitsLeaves()
@@ -240,10 +240,12 @@ func (m boundedMemory) Reallocate(size int, b []byte) []byte {
 	return m.Allocator.Reallocate(size, b)
 }
 
-// memory returns the allocator for reading the file. Repeated bytes compress very well.
-func (r *arrowReader) memory() ipc.Option {
-	most := min(64<<20+1024*r.source.Size(), 4<<30)
-	return ipc.WithAllocator(boundedMemory{memory.DefaultAllocator, int(most)})
+// mostBuffer returns the most bytes that a buffer may have. Repeated bytes compress very well.
+func (r *arrowReader) mostBuffer() int64 { return min(64<<20+1024*r.source.Size(), 4<<30) }
+
+// memory returns the option for reading the file with an allocator.
+func (r *arrowReader) memory(from memory.Allocator) ipc.Option {
+	return ipc.WithAllocator(boundedMemory{from, int(r.mostBuffer())})
 }
 
 // message returns what the message at an offset is. Its size is 0 at the end of the stream.
@@ -287,6 +289,7 @@ func (r *arrowReader) message(source Source, at int64) (kind byte, rows int, m a
 		views := r.views[record.GetInt64Slot(dictionaryID, 0)]
 		record.Union(&record, flatbuffers.UOffsetT(record.Offset(dictionaryData)))
 		checkViews(&record, views)
+		m.describe(&record, at+prefix+n)
 	case arrowRows:
 		length := record.GetInt64Slot(recordLength, 0)
 		if length < 0 || length > math.MaxInt32 {
@@ -294,6 +297,7 @@ func (r *arrowReader) message(source Source, at int64) (kind byte, rows int, m a
 		}
 		rows = int(length)
 		checkViews(&record, r.views[nil])
+		m.describe(&record, at+prefix+n)
 	}
 	return kind, rows, m, nil
 }
@@ -303,7 +307,7 @@ func (r *arrowReader) readSchema(source Source, m arrowMessage) error {
 	if _, err := source.ReadAt(r.head, m.at); err != nil {
 		return err
 	}
-	s, err := ipc.NewReader(bytes.NewReader(r.head), r.memory())
+	s, err := ipc.NewReader(bytes.NewReader(r.head), r.memory(memory.DefaultAllocator))
 	if err != nil {
 		return fmt.Errorf("%w: %w", errArrow, err)
 	}
@@ -368,60 +372,21 @@ func (r *arrowReader) ReadColumn(ctx context.Context, chunk, col int, b *column.
 }
 
 // readRows calls use with the array that has a column of a chunk, and with the rows of the chunk.
+// use must copy what it keeps.
 func (r *arrowReader) readRows(ctx context.Context, chunk, col int, use func(a arrow.Array, lo, hi int)) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
 	c := r.chunks[chunk]
-	record := r.record(c.record)
-	if record.err != nil {
-		return record.err
-	}
-	err := recovering(func() error {
-		use(record.batch.Column(col), c.lo, c.lo+c.n)
-		return nil
-	})
-	if err != nil {
-		return fmt.Errorf("column %s: %w", r.fields[col].Name, err)
-	}
-	return nil
-}
-
-// record returns a record. Goroutines that read other columns of it at about the same time share
-// it.
-func (r *arrowReader) record(i int) *arrowRecord {
-	r.mu.Lock()
-	record := r.recent[i].Value()
-	if record == nil {
-		record = &arrowRecord{}
-		r.recent[i] = weak.Make(record)
-	}
-	r.mu.Unlock()
-	record.read.Do(func() {
-		record.err = recovering(func() (err error) {
-			record.batch, err = r.load(i)
-			return err
+	var failure error
+	err := r.withRecord(ctx, c.record, func(record arrow.RecordBatch) {
+		failure = recovering(func() error {
+			use(record.Column(col), c.lo, c.lo+c.n)
+			return nil
 		})
 	})
-	return record
-}
-
-// load reads a record as a stream of its own.
-func (r *arrowReader) load(i int) (arrow.RecordBatch, error) {
-	m := r.records[i]
-	parts := []io.Reader{bytes.NewReader(r.head)}
-	for _, d := range append(r.dicts[:m.dicts:m.dicts], m) {
-		parts = append(parts, io.NewSectionReader(r.source, d.at, d.size))
+	if failure != nil {
+		return fmt.Errorf("column %s: %w", r.fields[col].Name, failure)
 	}
-	s, err := ipc.NewReader(io.MultiReader(parts...), r.memory())
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", errArrow, err)
-	}
-	defer s.Release()
-	if !s.Next() {
-		return nil, fmt.Errorf("%w: record %d: %w", errArrow, i, s.Err())
-	}
-	batch := s.RecordBatch()
-	batch.Retain()
-	return batch, nil
+	return err
 }

@@ -9,8 +9,11 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
+
+func smallLimits() buffers.Limits { return buffers.NewLimits(1 << 20) }
 
 // In one file a field contains itself, and in the other a buffer claims to have two terabytes.
 func TestHostileArrowFiles(t *testing.T) {
@@ -19,7 +22,7 @@ func TestHostileArrowFiles(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r, err := openArrow(bytes.NewReader(b))
+		r, err := openArrow(t.Context(), bytes.NewReader(b), smallLimits())
 		if err == nil {
 			err = r.ReadColumn(t.Context(), 0, 0, column.NewBuilder(r.Fields()[0].Type, nil))
 		}
@@ -60,7 +63,7 @@ func TestArrowFilesOfPolars(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r, err := openArrow(bytes.NewReader(file))
+		r, err := openArrow(t.Context(), bytes.NewReader(file), smallLimits())
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
@@ -81,7 +84,7 @@ func TestArrowFilesOfPolars(t *testing.T) {
 		if got := strings.Join(values, " "); got != want || len(r.Fields()) != 3 {
 			t.Errorf("%s has the columns %v with %q, want three with %q", name, r.Fields(), got, want)
 		}
-		if _, err := openArrow(bytes.NewReader(file[:len(file)-1])); !errors.Is(err, errArrow) {
+		if _, err := openArrow(t.Context(), bytes.NewReader(file[:len(file)-1]), smallLimits()); !errors.Is(err, errArrow) {
 			t.Errorf("%s without its last byte: %v", name, err)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/files/fileformat"
 	"github.com/eau2db/eau2/internal/files/objstore"
@@ -39,7 +40,7 @@ type Format struct {
 	// NewWriter returns a Writer to w for rows with the given columns. There must be at least one.
 	NewWriter func(w io.Writer, columns []column.Field, o Options) (Writer, error)
 	// Open returns a Reader of s. It is nil for formats that are read row by row.
-	Open func(s Source) (Reader, error)
+	Open func(ctx context.Context, s Source, l buffers.Limits) (Reader, error)
 }
 
 // Writer writes the rows of one result. It writes nothing before the first call of a method. Only

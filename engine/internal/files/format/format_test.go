@@ -214,7 +214,7 @@ func TestColumnsReadBack(t *testing.T) {
 		for _, v := range values {
 			null := column.Null(v.value.Type)
 			file := written(t, f.Name, Options{}, []string{"a", "a"}, batch([]column.Value{v.value, null}), batch([]column.Value{null, v.value}))
-			r, err := openReader("x"+f.Endings[0], strings.NewReader(file))
+			r, err := openReader(t.Context(), "x"+f.Endings[0], strings.NewReader(file), smallLimits())
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -260,7 +260,7 @@ func TestArrowOfOthers(t *testing.T) {
 		if err := errors.Join(w.Write(array.NewRecordBatch(schema, []arrow.Array{a}, int64(a.Len()))), w.Close()); err != nil {
 			t.Fatal(err)
 		}
-		r, err := openReader("x.arrow", bytes.NewReader(file.Bytes()))
+		r, err := openReader(t.Context(), "x.arrow", bytes.NewReader(file.Bytes()), smallLimits())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,15 +1,23 @@
 package format
 
 import (
+	"context"
 	"io"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/engine/internal/files/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
-func openParquet(s Source) (Reader, error) { return parquet.Open(s, s.Size()) }
+func openParquet(ctx context.Context, s Source, l buffers.Limits) (Reader, error) {
+	f, err := parquet.Open(s, s.Size())
+	if err != nil {
+		return nil, err
+	}
+	return f, f.Limit(ctx, l)
+}
 
 // parquetWriter writes a Parquet file.
 type parquetWriter struct {

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/engine/internal/files/parquet"
 	"github.com/eau2db/eau2/internal/files/fileformat"
 	"github.com/eau2db/eau2/internal/files/readoptions"
@@ -35,6 +36,8 @@ type Reader interface {
 	// and Max may be those of several chunks; then all of these have the same. Rows is 0 if the number
 	// of NULLs is not known.
 	ChunkStats(chunk, col int) column.Stats
+	// ColumnSize returns the memory for reading a column of any chunk.
+	ColumnSize(col int) buffers.Size
 	// ReadColumn appends a column of a chunk to b.
 	ReadColumn(ctx context.Context, chunk, col int, b *column.Builder) error
 	// Decode returns a column of a chunk, or perhaps only some rows of it, in the memory of d. Times
@@ -57,6 +60,7 @@ type OpenOptions struct {
 	LikeFirst bool
 	Temp      string // the directory to which the bytes of a stream are copied
 	Parquet   readoptions.Parquet
+	Limits    buffers.Limits
 	Columns   []string // those of the table or list that the files fill, or nil
 }
 
@@ -65,7 +69,7 @@ func Open(ctx context.Context, in *sor.Input, o OpenOptions) (r Reader, size int
 	if _, err := IsColumns(ctx, in); err != nil {
 		return nil, 0, err
 	}
-	names, readers, size, err := openEach(ctx, in.Files(), o.Temp)
+	names, readers, size, err := openEach(ctx, in.Files(), o)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -113,19 +117,22 @@ func isExtra(r Reader, name string) bool {
 const openers = 8
 
 // openEach returns the name and a Reader of each file, and the size of all.
-func openEach(ctx context.Context, files []*sor.Input, temp string) (names []string, readers []Reader, size int64, err error) {
+func openEach(
+	ctx context.Context, files []*sor.Input, o OpenOptions,
+) (names []string, readers []Reader, size int64, err error) {
 	var g task.Group
 	g.SetLimit(openers)
 	readers, errs := make([]Reader, len(files)), make([]error, len(files))
 	var failed atomic.Bool
 	for i := 0; i < len(files) && !failed.Load(); i++ {
 		var content Source
-		if content, errs[i] = files[i].Content(ctx, temp); errs[i] != nil {
+		if content, errs[i] = files[i].Content(ctx, o.Temp); errs[i] != nil {
 			break
 		}
 		names, size = append(names, files[i].Name()), size+content.Size()
 		g.Go(func() error {
-			if readers[i], errs[i] = openReader(files[i].Name(), content); errs[i] != nil && len(files) > 1 {
+			readers[i], errs[i] = openReader(ctx, files[i].Name(), content, o.Limits)
+			if errs[i] != nil && len(files) > 1 {
 				errs[i] = fmt.Errorf("%s: %w", files[i].Name(), errs[i])
 				failed.Store(true)
 			}
@@ -137,7 +144,7 @@ func openEach(ctx context.Context, files []*sor.Input, temp string) (names []str
 }
 
 // openReader returns a Reader of s. name is that of the file.
-func openReader(name string, s Source) (Reader, error) {
+func openReader(ctx context.Context, name string, s Source, l buffers.Limits) (Reader, error) {
 	f := OfFile(name)
 	if f == nil || f.Open == nil {
 		start := make([]byte, magicBytes)
@@ -146,7 +153,7 @@ func openReader(name string, s Source) (Reader, error) {
 			return nil, errors.New("it is neither a Parquet nor an Arrow file")
 		}
 	}
-	r, err := f.Open(s)
+	r, err := f.Open(ctx, s, l)
 	if err != nil {
 		start := make([]byte, fileformat.StartBytes)
 		n, _ := s.ReadAt(start, 0) // err tells why it fails

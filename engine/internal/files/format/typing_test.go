@@ -85,7 +85,7 @@ func typedFile(t *testing.T, format string, y Typing, typ sqltype.Type, v *vecto
 
 func readBack(t *testing.T, file []byte) (sqltype.Type, []column.Value) {
 	t.Helper()
-	r, err := openReader("f", bytes.NewReader(file))
+	r, err := openReader(t.Context(), "f", bytes.NewReader(file), smallLimits())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -33,7 +33,7 @@ func numbersIn(t *testing.T, typ arrow.DataType, values string) map[string]Reade
 		if err != nil || w.Write(record) != nil || w.Close() != nil {
 			t.Fatal("the file cannot be written", err)
 		}
-		if files[name], err = openParquet(bytes.NewReader(b.Bytes())); err != nil {
+		if files[name], err = openParquet(t.Context(), bytes.NewReader(b.Bytes()), smallLimits()); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -42,7 +42,7 @@ func numbersIn(t *testing.T, typ arrow.DataType, values string) map[string]Reade
 	if w.Write(record.NewSlice(0, 1)) != nil || w.Write(record.NewSlice(1, record.NumRows())) != nil || w.Close() != nil {
 		t.Fatal("the stream cannot be written")
 	}
-	if files["arrow"], err = openArrow(bytes.NewReader(b.Bytes())); err != nil {
+	if files["arrow"], err = openArrow(t.Context(), bytes.NewReader(b.Bytes()), smallLimits()); err != nil {
 		t.Fatal(err)
 	}
 	return files

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/files/lakehouse"
 	"github.com/eau2db/eau2/internal/files/objstore"
@@ -25,6 +27,8 @@ type Files struct {
 	Table *lakehouse.Selection
 	// Warnings are about the choice of the files.
 	Warnings []string
+	// Limits are those of the chunks of a Reader.
+	Limits buffers.Limits
 
 	path string       // the path of the files, if they have been looked up
 	how  *sor.Options // see With; may be nil
@@ -85,10 +89,11 @@ func (in Files) Reader(
 	if err := CheckColumnOptions(o); err != nil {
 		return nil, 0, err
 	}
+	in.Limits.Remote = slices.ContainsFunc(open.Files(), isRemote)
 	if in.Table == nil {
 		return format.Open(ctx, open,
 			format.OpenOptions{FileColumn: o.FileColumn, Partitions: in.Partitions, LikeFirst: o.SQL.UnionByName == readoptions.No, Temp: temp,
-				Parquet: o.SQL.Parquet, Columns: ColumnNames(o.Columns)})
+				Parquet: o.SQL.Parquet, Columns: ColumnNames(o.Columns), Limits: in.Limits})
 	}
 	if o.SQL.Partitions == readoptions.No {
 		return nil, 0, errors.New("the metadata of a table gives its partition columns: leave out hive_partitioning")
@@ -96,8 +101,10 @@ func (in Files) Reader(
 	if o.SQL.Parquet != (readoptions.Parquet{}) || o.SQL.TypesPartitions() {
 		return nil, 0, errors.New("the metadata of a table gives its columns: leave out the options that change them")
 	}
-	return in.Table.Reader(ctx, open, o.FileColumn, memory)
+	return in.Table.Reader(ctx, open, o.FileColumn, memory, in.Limits)
 }
+
+func isRemote(file *sor.Input) bool { return objstore.Is(file.Name()) }
 
 // ErrSliceOfColumns refuses a range of bytes of a columnar file.
 var ErrSliceOfColumns = errors.New("only text can be loaded in part, with from and len")

@@ -12,7 +12,7 @@
 //	snapshot, warnings, err := lakehouse.Find(ctx, objstore.Parse("s3://bucket/sales"), options)
 //	files, err := snapshot.Select(ctx, nil) // if snapshot is not nil
 //	in, err := files.Open()
-//	r, size, err := files.Reader(ctx, in, "", memory)
+//	r, size, err := files.Reader(ctx, in, "", memory, limits)
 //
 // On S3, data files are opened by their sizes in the metadata, without a HEAD. Each statement lists
 // a Delta log, and fetches only the commits and checkpoints that are not cached.

@@ -11,6 +11,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/files/parquet"
 	"github.com/eau2db/eau2/internal/files/objstore"
@@ -168,7 +169,9 @@ func (s *Selection) Open() (*sor.Input, error) {
 
 // Reader returns the live rows of the files that Open has opened, and the size of these. fileColumn
 // is the name of a column with the names of the files, or "". The deletes must fit in memory.
-func (s *Selection) Reader(ctx context.Context, in *sor.Input, fileColumn string, memory *exec.Memory) (_ format.Reader, size int64, err error) {
+func (s *Selection) Reader(
+	ctx context.Context, in *sor.Input, fileColumn string, memory *exec.Memory, limits buffers.Limits,
+) (_ format.Reader, size int64, err error) {
 	var reserved atomic.Int64
 	defer func() { memory.Shrink(reserved.Load()) }()
 	reserve := func(bytes int64) error {
@@ -181,7 +184,7 @@ func (s *Selection) Reader(ctx context.Context, in *sor.Input, fileColumn string
 	open := make([]*OpenFile, len(s.files))
 	err = InParallel(ctx, len(open), func(i int) error {
 		open[i] = &OpenFile{File: s.files[i], reserve: reserve}
-		return InFile(s.files[i].Path, open[i].readFooter(ctx, in.Files()[i], s.Fields))
+		return InFile(s.files[i].Path, open[i].readFooter(ctx, in.Files()[i], s.Fields, limits))
 	})
 	if err == nil && len(open) > 0 {
 		err = s.Delete(ctx, open, reserve)
@@ -196,7 +199,9 @@ func (s *Selection) Reader(ctx context.Context, in *sor.Input, fileColumn string
 	return format.OpenTable(s.Fields, files, s.Count(), fileColumn), size, nil
 }
 
-func (f *OpenFile) readFooter(ctx context.Context, in *sor.Input, fields []*parquet.Field) (err error) {
+func (f *OpenFile) readFooter(
+	ctx context.Context, in *sor.Input, fields []*parquet.Field, limits buffers.Limits,
+) (err error) {
 	if f.Content, err = in.Content(ctx, ""); err != nil {
 		return err
 	}
@@ -207,5 +212,5 @@ func (f *OpenFile) readFooter(ctx context.Context, in *sor.Input, fields []*parq
 	for chunk := range f.table.File.Chunks() {
 		f.rows += int64(f.table.File.ChunkRows(chunk))
 	}
-	return nil
+	return f.table.File.Limit(ctx, limits)
 }

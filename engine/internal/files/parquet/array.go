@@ -143,7 +143,9 @@ func (d *Decoder) setStrings(a *column.Array, some bool) {
 		return
 	}
 	var codes []uint32
-	if d.coded() && (!some || len(d.codes) >= d.entries) {
+	staysPlain := d.limited != nil && d.limited.largeDict
+	needsDict := !staysPlain && (!some || len(d.codes) >= d.entries)
+	if d.coded() && needsDict {
 		d.findDict()
 		if d.own != nil {
 			a.Dict, codes, d.codes = d.own, d.codes, d.codes[:0]
@@ -154,7 +156,8 @@ func (d *Decoder) setStrings(a *column.Array, some bool) {
 	if len(codes) == 0 {
 		d.expand()
 		off := view[uint32](d.off, len(d.off))
-		if d.Shared != nil && d.ShareAll && !some {
+		sharesAll := d.Shared != nil && d.ShareAll
+		if sharesAll && !some && !staysPlain {
 			if d.picks = resize(d.picks, len(off)-1); d.Shared.Codes(d.picks, d.text, off, off[1:], d.n) {
 				codes = d.picks
 			}

@@ -69,10 +69,32 @@ func NewDecoder() *Decoder { return decoders.Get().(*Decoder) }
 
 // Close gives the memory of d, and that of its last array, to a later Decoder.
 func (d *Decoder) Close() {
-	d.drop()
+	d.close()
 	d.Shared, d.ShareAll, d.place, d.file, d.own = nil, false, place{}, nil, nil
-	d.KeepsUUIDs, d.Intervals = false, nil
+	d.KeepsUUIDs, d.Intervals, d.limited = false, nil, nil
 	decoders.Put(d)
+}
+
+// Kept returns the bytes of the page and the dictionary that d keeps for the next chunk.
+func (d *Decoder) Kept() int64 {
+	v := &d.dict
+	bytes := cap(d.dictPage) + 8*(cap(v.own)+cap(v.floats)+cap(v.start)) + 4*cap(d.mapping)
+	if d.own != nil {
+		bytes += len(d.dictPage)
+	}
+	if d.held != nil {
+		bytes += d.heldBytes
+	}
+	return int64(bytes)
+}
+
+// Forget frees what Kept counts. The last array stays valid.
+func (d *Decoder) Forget() {
+	d.close()
+	if page := d.dictPage; page != nil {
+		dictPages.Put(&page)
+	}
+	d.place, d.dict, d.dictPage, d.own, d.mapping = place{}, values{}, nil, nil, nil
 }
 
 // Decode returns a column of a chunk, or only some rows of it, which ascend. It returns all lengths
@@ -191,7 +213,7 @@ func (d *Decoder) flat(ctx context.Context, p chunk, rows []int32) error {
 		lo, hi = p.lo+int(rows[0]), p.lo+int(rows[len(rows)-1])+1
 	}
 	for lo < hi {
-		h, err := d.next(ctx)
+		h, err := d.nextFrom(ctx, lo)
 		if err != nil {
 			return err
 		}
@@ -208,7 +230,8 @@ func (d *Decoder) flat(ctx context.Context, p chunk, rows []int32) error {
 					lo = p.lo + int(rows[0])
 				}
 			}
-			if err := d.addPage(h, from-d.row, to-d.row, picks, d.row < p.lo || end > p.lo+p.n, lo == hi); err != nil {
+			shared := d.row < p.lo || end > p.lo+p.n || d.isLarge(h)
+			if err := d.addPage(ctx, h, from-d.row, to-d.row, picks, shared, lo == hi); err != nil {
 				return err
 			}
 		}
@@ -216,14 +239,16 @@ func (d *Decoder) flat(ctx context.Context, p chunk, rows []int32) error {
 			d.at = h.at
 			break
 		}
-		d.row, d.at = end, d.at+int64(h.packed)
+		d.passPage(h, h.values)
 	}
 	return nil
 }
 
 // addPage collects the rows lo to hi of a page, or those of them that picks has, counted from lo.
 // shared says that other chunks have rows in the page, too, and last that no other page follows.
-func (d *Decoder) addPage(h pageHeader, lo, hi int, picks []uint32, shared, last bool) (err error) {
+func (d *Decoder) addPage(
+	ctx context.Context, h pageHeader, lo, hi int, picks []uint32, shared, last bool,
+) (err error) {
 	coded := h.encoding.coded()
 	if !coded {
 		d.expand()
@@ -231,7 +256,7 @@ func (d *Decoder) addPage(h pageHeader, lo, hi int, picks []uint32, shared, last
 	var data []byte
 	switch {
 	case shared, d.node.word > shapes.OnlyWord: // the other word has the same pages
-		data, err = d.hold(h)
+		data, err = d.hold(ctx, h)
 	case !coded && d.node.kind == byteArrays && picks == nil:
 		// The strings are uncompressed behind those so far, and then moved together.
 		n := len(d.text)

@@ -17,6 +17,9 @@
 // the same. A larger one remains the dictionary of its row group. A page with rows of several
 // chunks is decompressed once for the workers that read it at the same time.
 //
+// [File.Limit] cuts the row groups into chunks by their bytes (cut.go). A page that is too large
+// for the budget lies in a mapped temporary file.
+//
 // Statistics are used only as far as they can be trusted. MIN and MAX read a text column unless the
 // file says that its bounds are exact, and COUNT reads the files of programs that are known to
 // count NULLs wrong. The bounds of strings from pyarrow before 11 and parquet-rs before 5.2 are

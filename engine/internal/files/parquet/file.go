@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/internal/types/shapes"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
@@ -28,6 +29,11 @@ type File struct {
 	declared map[string]string // see declaredKey
 	arrow    string            // see ArrowSchema
 
+	limits buffers.Limits
+	sizes  []buffers.Size // by leaf; nil before Limit
+	isCut  bool
+
+	marks sync.Map // the []levelMark of large pages, by offset
 	begun sync.Map // the number of rows that begin in a page of a list, by its offset, once known
 	stats sync.Map // the results of ChunkStats by chunk and column, if there are few chunks
 
@@ -212,7 +218,7 @@ func (f *File) ArrowSchema() string { return f.arrow }
 
 // Chunks returns the number of chunks. They are row groups, or parts of them with equal numbers of
 // rows, and have up to column.ChunkRows rows. Chunks with long strings have fewer, so that their
-// text stays near column.ChunkText.
+// text stays near column.ChunkText. Limit may cut them further.
 func (f *File) Chunks() int { return len(f.chunks) }
 
 // ChunkRows returns the number of rows of a chunk.

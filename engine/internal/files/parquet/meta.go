@@ -238,11 +238,13 @@ type columnChunk struct {
 	kind       physical
 	codec      codec
 	values     int64
-	size       int64  // compressed
-	plain      int64  // uncompressed
-	data, dict int64  // offsets of the first data page, and of the dictionary page; dict may be 0
-	external   bool   // the pages are in another file
-	encodings  uint32 // a bit for each that the pages use
+	size       int64    // compressed
+	plain      int64    // uncompressed
+	data, dict int64    // offsets of the first data page, and of the dictionary page; dict may be 0
+	text       int64    // the bytes of all byte arrays once they are decoded; 0 if not known
+	limited    *limited // nil unless File.Limit has cut the row group
+	external   bool     // the pages are in another file
+	encodings  uint32   // a bit for each that the pages use
 	stats      statistics
 
 	offset, index, bloom, bloomSize int64 // only Metadata shows these; 0 if absent
@@ -401,6 +403,16 @@ func (t *thrift) columnMeta(c *columnChunk) {
 			c.bloom = t.int()
 		case 15:
 			c.bloomSize = t.int()
+		case 16:
+			if kind != kindStruct { // old files have other things here
+				return false
+			}
+			t.fields(func(id int, _ byte) bool {
+				if id == 1 {
+					c.text = t.int()
+				}
+				return id == 1
+			})
 		default:
 			return false
 		}

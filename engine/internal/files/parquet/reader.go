@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -17,20 +18,25 @@ import (
 type reader struct {
 	wantsUUIDs bool // see readsUUIDs
 
-	file *File
-	node *node
+	file    *File
+	node    *node
+	limited *limited // may be nil
 	codec
 	at, end int64 // the next page, and the end of the chunk
 	row     int   // the first row that begins in the next page, within the row group
 	left    int64 // values in the pages that were not read, for columns that are not flat
 
-	dict     values
-	dictPage []byte
-	entries  int // the length of dict; -1 without a dictionary
+	dict       values
+	dictPage   []byte
+	mappedDict *buffers.Mapped // in place of dictPage, if that would be large; may be nil
+	entries    int             // the length of dict; -1 without a dictionary
 
 	checks bool // stream only converts the values, and keeps none
 
-	held *sharedPage // may be nil
+	held      *sharedPage // may be nil
+	heldBytes int
+	mapped    *buffers.Mapped // in place of held, for a large page; may be nil
+	mappedAt  int64
 	// The number of its plain strings that have been read or skipped, and their bytes. A string can
 	// only be found from the one before it.
 	passed, passedBytes int
@@ -82,11 +88,19 @@ func recovering(read func() error) (err error) {
 
 // open begins with the first page of a column in a row group.
 func (r *reader) open(f *File, n *node, group int) {
-	r.drop()
+	r.close()
 	c := &f.groups[group].columns[n.leaf]
+	r.limited, r.row = c.limited, 0
 	r.file, r.node, r.codec, r.at, r.end, r.left = f, n, c.codec, c.start(), c.start()+c.size, c.values
 	r.entries = -1
 	r.dict.reset()
+}
+
+// close releases the pages that r shares with others.
+func (r *reader) close() {
+	r.drop()
+	r.mappedDict.Release()
+	r.mappedDict = nil
 }
 
 // next reads the header of the next page. If it has no data, next reads the page and goes on.
@@ -100,7 +114,7 @@ func (r *reader) next(ctx context.Context) (pageHeader, error) {
 			return h, err
 		}
 		if h.kind == dictionaryPage && r.node.take < lengths {
-			err = r.readDictionary(h)
+			err = r.readDictionary(ctx, h)
 		}
 		if err != nil {
 			return h, err
@@ -191,25 +205,43 @@ func (r *reader) data(h pageHeader, dst []byte, wanted int) ([]byte, error) {
 const maxPage, maxValues = 1 << 30, 1 << 26
 
 // readDictionary reads a dictionary page.
-func (r *reader) readDictionary(h pageHeader) error {
+func (r *reader) readDictionary(ctx context.Context, h pageHeader) error {
 	if r.row > 0 && r.readsUUIDs() {
 		return damaged("its dictionary comes after its values")
 	}
 	if r.entries >= 0 {
 		return damaged("it has two dictionaries")
 	}
-	b, err := r.data(h, r.dictPage[:0], h.size)
+	b, err := r.dictionaryData(ctx, h)
 	if err != nil {
 		return err
 	}
 	if h.values > 8*len(b) {
 		return damaged("its dictionary has %d values in %d bytes", h.values, len(b))
 	}
-	r.dictPage, r.entries = b, h.values
+	r.entries = h.values
 	if err := r.dict.decode(plain, r.node.kind, r.node.length, b, 0, h.values); err != nil {
 		return err
 	}
 	return r.node.convert(&r.dict)
+}
+
+// dictPages has the memory of the dictionaries that Decoders have forgotten.
+var dictPages = sync.Pool{New: func() any { return new([]byte) }}
+
+// dictionaryData returns the content of a dictionary page.
+func (r *reader) dictionaryData(ctx context.Context, h pageHeader) (_ []byte, err error) {
+	if !r.isLarge(h) {
+		if r.dictPage == nil {
+			r.dictPage = *dictPages.Get().(*[]byte)
+		}
+		r.dictPage, err = r.data(h, r.dictPage[:0], h.size)
+		return r.dictPage, err
+	}
+	if r.mappedDict, err = r.mapPage(ctx, h); err != nil {
+		return nil, err
+	}
+	return r.mappedDict.Value.([]byte), nil
 }
 
 // levels returns the levels at the beginning of data, and what follows them. size is their length

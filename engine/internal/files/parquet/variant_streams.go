@@ -66,7 +66,7 @@ type stream struct {
 
 // stream reads the rows lo to hi, and counts the numbers that become null in lost.
 func (r *reader) stream(ctx context.Context, lo, hi int, lost *loss.NonFinite) (*stream, error) {
-	defer r.drop()
+	defer r.close()
 	s, dict := &stream{most: uint8(r.node.def)}, stream{}
 	return s, r.pages(ctx, lo, hi, func(h pageHeader, data []byte, reps, defs []uint32, skip int) error {
 		r.codes = r.codes[:0]

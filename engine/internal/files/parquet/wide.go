@@ -19,13 +19,16 @@ import (
 // errOverflow is the error for a number that the type of its column does not hold.
 var errOverflow = fmt.Errorf("%w: a number is greater than its statistics say", ErrDamaged)
 
+// mostWidening limits the row groups that widen reads at a time, since no budget counts them.
+const mostWidening = 8
+
 // mayBeWide reports whether a column may have numbers that the type of its schema does not hold.
 func (n *node) mayBeWide() bool {
 	return n.logical == decimal && n.precision > 15 || n.unsigned && n.kind == int64s
 }
 
 // widen gives a leaf the width that its numbers need. It reads the row groups of which the footer
-// does not tell, on all threads.
+// does not tell, on several threads.
 func (f *File) widen(n *node) {
 	var unknown []int
 	for group := range f.groups {
@@ -33,7 +36,7 @@ func (f *File) widen(n *node) {
 			unknown = append(unknown, group)
 		}
 	}
-	for groups := range slices.Chunk(unknown, runtime.GOMAXPROCS(0)) {
+	for groups := range slices.Chunk(unknown, min(runtime.GOMAXPROCS(0), mostWidening)) {
 		var reading task.Group
 		copies := slices.Repeat([]node{*n}, len(groups))
 		for i, group := range groups {

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/exec/spool"
+	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/files/lakehouse"
@@ -257,7 +258,9 @@ func (c *Cache) columnFile(ctx context.Context, path string, how *sor.Options, t
 		}
 		k.local = localFilesOf(stamped)
 	}
-	if k.columns, err = columnfile.Open(ctx, input.Found(path, table).With(how), c.budget); err != nil {
+	from := input.Found(path, table).With(how)
+	from.Limits = buffers.NewLimits(c.loader.Runner.Memory.Limit())
+	if k.columns, err = columnfile.Open(ctx, from, c.budget); err != nil {
 		return nil, err
 	} else if !k.settled {
 		return k.columns, nil

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -46,6 +47,7 @@ type description struct {
 	ID      string // identifies the table in one statement
 	Path    string // the node looks for this below its own folders
 	Version uint64 // see versionOf and markOf
+	Chunks  uint64 `json:",omitzero"` // see chunksOf
 	Text    *textDescription
 	// These are for a snapshot.
 	Table readoptions.Table `json:",omitzero"`
@@ -81,11 +83,34 @@ const releaseMark = 1
 // valueLeavesMark is the same for files with value leaves.
 const valueLeavesMark = 4
 
+// cutMark is the same for files whose chunks depend on the budget. Earlier releases have other ones.
+const cutMark = 8
+
 // allMarks are the bits of a version that are not known before the files are open.
-const allMarks = releaseMark | valueLeavesMark
+const allMarks = releaseMark | valueLeavesMark | cutMark
 
 // markOf returns what changes the version of an open table.
 func markOf(t Table) uint64 {
+	if chunksOf(t) != 0 {
+		return cutMark | typesMarkOf(t)
+	}
+	return typesMarkOf(t)
+}
+
+// chunksOf returns a digest of the chunks of an open table if they depend on the budget, or else 0.
+func chunksOf(t Table) uint64 {
+	f, ok := t.(*columnfile.File)
+	if !ok || !format.IsCut(f.Reader) {
+		return 0
+	}
+	var rows []byte
+	for chunk := range f.Chunks() {
+		rows = binary.AppendUvarint(rows, uint64(f.ChunkRows(chunk)))
+	}
+	return xxh3.Hash(rows) | 1
+}
+
+func typesMarkOf(t Table) uint64 {
 	if f, ok := t.(*columnfile.File); ok && slices.ContainsFunc(f.Leaves(), shapes.Leaf.IsValue) {
 		return valueLeavesMark
 	}
@@ -189,7 +214,8 @@ func (c *Cache) serveOpen(ctx context.Context, request []byte, out func([]byte) 
 		return err
 	}
 	defer t.Release()
-	if versionOf(at.Path, table)^markOf(t) != d.Version { // another statement may have found newer files
+	// Another statement may have found newer files.
+	if versionOf(at.Path, table)^markOf(t) != d.Version || chunksOf(t) != d.Chunks {
 		return errOtherFiles
 	}
 	c.shared.Store(d.ID, t)
@@ -235,7 +261,7 @@ func (c *Cache) columnTable(ctx context.Context, f *file, table *lakehouse.Selec
 	} else if !f.state.allows(asShared) || how != nil || versionOf(f.path, table) != version {
 		return t, nil
 	}
-	d := description{ID: newID(), Path: f.name(), Version: version ^ markOf(t)}
+	d := description{ID: newID(), Path: f.name(), Version: version ^ markOf(t), Chunks: chunksOf(t)}
 	if table != nil {
 		d.Table, d.Files = f.loadOptions().SQL.Table, table.Choice
 	}

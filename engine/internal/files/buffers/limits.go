@@ -1,0 +1,91 @@
+package buffers
+
+import (
+	"math"
+	"math/bits"
+
+	"github.com/eau2db/eau2/column"
+)
+
+// Limits are those for the files of one table. The zero value has none.
+type Limits struct {
+	// Expands says that each row takes the bytes of its string, also if the file has it only once.
+	Expands bool
+	// Remote says that each read of a file is a request to a server.
+	Remote bool
+
+	budget int64
+	mapped *mappings
+}
+
+// NewLimits returns the limits for a budget.
+func NewLimits(budget int64) Limits {
+	return Limits{budget: budget, mapped: &mappings{all: map[Key]*Mapped{}, recent: map[int][]*Mapped{}}}
+}
+
+// IsSet reports whether there are limits.
+func (l Limits) IsSet() bool { return l.budget > 0 }
+
+// share returns a part of the budget, but at least some bytes, for which the overhead of a process
+// has room. The budget is rounded down, so that similar nodes cut a file in the same way.
+func (l Limits) share(divisor, least int64) int64 {
+	if !l.IsSet() {
+		return math.MaxInt64 >> 8
+	}
+	return max(1<<(bits.Len64(uint64(l.budget))-1)/divisor, least)
+}
+
+// Large returns the bytes above which a page or a record is mapped. A worker also keeps no more of
+// its pages and dictionaries from one chunk to the next.
+func (l Limits) Large() int64 { return l.share(4, 16<<20) }
+
+// Parts returns into how many chunks some rows should be cut. sizes has the bytes of each column.
+func (l Limits) Parts(sizes []int64) int64 {
+	if !l.IsSet() {
+		return 1
+	}
+	var all, largest int64
+	for _, size := range sizes {
+		all, largest = all+size, max(largest, size)
+	}
+	// With shorter columns, reading their pages again for each chunk would take most of the time.
+	const shortColumn, mostOfShort = 128 << 10, 24 << 20
+	ofChunk := l.share(16, min(max(shortColumn*int64(len(sizes)), 8<<20), mostOfShort))
+	ofColumn := min(l.share(32, 4<<20), column.ChunkText)
+	return max(all/ofChunk, largest/ofColumn, 1)
+}
+
+// Cut calls add for consecutive ranges of the rows lo to hi, each within the limits or a single
+// row. sizes returns the bytes of each column in a range. Cut ends if add returns false.
+func (l Limits) Cut(lo, hi int, sizes func(lo, hi int) []int64, add func(lo, hi int) bool) bool {
+	parts := int(min(l.Parts(sizes(lo, hi)), int64(hi-lo)))
+	if parts <= 1 {
+		return add(lo, hi)
+	}
+	for p := range parts { // long rows may be close together, so a part may still be too large
+		if !l.Cut(lo+p*(hi-lo)/parts, lo+(p+1)*(hi-lo)/parts, sizes, add) {
+			return false
+		}
+	}
+	return true
+}
+
+// Size is about the most memory that it takes to read a column of a chunk, in bytes.
+type Size struct {
+	Array   int64 // the result
+	Kept    int64 // pages and dictionaries, which are kept for the next chunk if there is room
+	Scratch int64 // what only the read needs, and the next column uses again
+}
+
+// Max returns the size that suffices for both.
+func (s Size) Max(o Size) Size {
+	return Size{max(s.Array, o.Array), max(s.Kept, o.Kept), max(s.Scratch, o.Scratch)}
+}
+
+// Add returns the size for reading one after the other.
+func (s Size) Add(o Size) Size {
+	return Size{s.Array + o.Array, s.Kept + o.Kept, max(s.Scratch, o.Scratch)}
+}
+
+// WorkerBytes returns the memory of a worker whose columns together have a size.
+func (l Limits) WorkerBytes(s Size) int64 { return s.Array + min(s.Kept, l.Large()) + s.Scratch }
