@@ -15,6 +15,8 @@ QUERIES   ?= 5000
 QUERY     ?= 0
 LOADS     ?= 4000
 LOAD      ?= 0
+WAITS     ?= 25
+MIX       ?= 0
 AGAINST   ?= bfda4836 7739519a
 SIZES     ?= -short
 RELEASES  ?= 376bff11 7a2b02c6 4e2b92c8 bfda4836 7739519a
@@ -65,7 +67,8 @@ STAGES      = MAKE='$(MAKE)' sh $(SCRIPTS)/stages.sh
 
 .PHONY: help build run run-cluster test test-slow check long test-long lint modules vet-modules race race-short race-packages \
 	fuzz fuzz-packages web s3 cover wasm processors arm arm-packages arm-long stress repeat chaos crowd history upgrade \
-	compare compare-queries compare-loads compare-functions compare-builds bench bench-threads bench-cluster release clean
+	compare compare-queries compare-loads compare-functions compare-waits compare-builds \
+	bench bench-threads bench-cluster release clean
 help: ## show this list
 	@awk -F '[ :].*## ' '/^[a-z0-9 -]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' Makefile
 build: ## build bin/eau2sh
@@ -154,9 +157,9 @@ history: ## mix all kinds of writers and faults for MINUTES (2), on NODES (1, th
 		-minutes $(MINUTES) -seed $(SEED) -nodes $(NODES) -faults "$(FAULTS)" -mixes "$(MIXES)"
 upgrade: $(RELEASES:%=bin/releases/eau2sh-%) ## upgrade nodes under writes, and compare stored SQL, from RELEASES
 	$(GO) test -v -vet off -count 1 -timeout 30m $(SYSTEST)/upgrade $(^:%=-from "$(CURDIR)/%")
-compare: ## check that nothing has got worse since the last releases: compare-queries, -loads, -functions and -builds
+compare: ## check that nothing has got worse since the last releases: compare-queries, -loads, -functions, -waits and -builds
 	@$(MAKE) --no-print-directory --keep-going $(if $(filter 0,$(LOAD)),compare-queries) \
-		$(if $(filter 0,$(QUERY)),compare-loads $(if $(filter 0,$(LOAD)),compare-functions compare-builds))
+		$(if $(filter 0,$(QUERY)),compare-loads $(if $(filter 0,$(LOAD)),compare-functions compare-waits compare-builds))
 compare-queries: $(AGAINST:%=bin/releases/eau2sh-%) ## compare answers and CPU time of QUERIES (5000) with the releases AGAINST; SEED=n
 	$(GO) test -v -vet off -count 1 -timeout 0 $(SYSTEST)/compare -run '^TestQueries$$' $(^:%=-from "$(CURDIR)/%") \
 		$(PROGRAM:%=-program "$(abspath $(PROGRAM))") -seed $(SEED) -queries $(QUERIES) -query $(QUERY)
@@ -166,6 +169,9 @@ compare-loads: bin/releases/eau2sh-$(lastword $(AGAINST)) ## compare values, war
 compare-functions: $(AGAINST:%=bin/releases/functions-%) ## compare a program with Go functions, built by the releases AGAINST
 	$(GO) test -v -vet off -count 1 -timeout 30m $(SYSTEST)/compare -run '^TestGoFunctions$$' \
 		$(^:%=-functions-from "$(CURDIR)/%")
+compare-waits: $(AGAINST:%=bin/releases/eau2sh-%) ## compare waits and errors in WAITS (25) mixes of statements with the releases AGAINST; SEED=n
+	$(GO) test -v -vet off -count 1 -timeout 0 $(SYSTEST)/compare -run '^TestWaits$$' $(^:%=-from "$(CURDIR)/%") \
+		$(PROGRAM:%=-program "$(abspath $(PROGRAM))") -seed $(SEED) -mixes $(WAITS) -mix $(MIX)
 compare-builds: bin/releases/eau2sh-$(lastword $(AGAINST)) ## run the SQL suite on clusters of two builds; SEED=n
 	$(GO) test -vet off -count 1 -timeout 1h -parallel 6 $(SYSTEST)/sqltest -run '^TestSuiteOnTwoBuilds$$' \
 		-beside "$(CURDIR)/$<" -seed $(SEED)

@@ -10,7 +10,7 @@
 browsers=$(for name in "$CHROMIUM" chromium chromium-browser google-chrome; do command -v "$name"; done)
 : "${BROWSER_TOOLS=$(command -v npm >/dev/null && echo "$browsers")}"
 
-variables='AGAINST|FAULTS|FUZZLIMIT|FUZZTIME|GUIDED|MINUTES|NODES|PACKAGES|PROGRAM|QUERIES|QUERY|RELEASES|REPEATS|SEEDS?|SIZES|WITHIN'
+variables='AGAINST|FAULTS|FUZZLIMIT|FUZZTIME|GUIDED|MINUTES|NODES|PACKAGES|PROGRAM|QUERIES|QUERY|RELEASES|REPEATS|SEEDS?|SIZES|WAITS|WITHIN'
 settings=$(env | grep -E "^($variables)=" | sort | paste -sd' ' -)
 
 # The stages with time limits often wait. Compilers with a low priority take the time that is left.

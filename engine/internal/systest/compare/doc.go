@@ -5,6 +5,7 @@
 //	make compare
 //	make compare SEED=7 QUERY=123
 //	make compare SEED=7 LOAD=123
+//	make compare-waits SEED=7 MIX=12
 //	go test ./engine/internal/systest/compare -from /path/to/old/eau2sh -program /path/to/eau2sh
 //
 // # Verdicts
@@ -50,6 +51,17 @@
 // TestGoFunctions builds the program in testdata/functions, as the Makefile does for each release.
 // Its inputs are callbacks of all kinds that run queries, sleep or compute, and functions that read
 // or change constant arguments. For those that wait, elapsed time takes the place of CPU time.
+//
+// # Waits
+//
+// TestWaits has verdicts of its own, by the clock. A mix is a list of steps, each with its own
+// connection to a server with two threads and a small budget. A step begins when the one before it
+// has its answer, or after a pause, and is cancelled after ten seconds.
+//
+// A step is a finding if it fails although it fails in no release, or if each release answers it
+// and it takes more than 1.5 times as long as in the slower one, plus a second. That must hold in
+// three rounds. The programs run one after the other, and a release only while its times can still
+// change the verdict. A mix with a step that gets no answer is logged even if it has no finding.
 //
 // # Two builds
 //
