@@ -24,6 +24,8 @@ type workload struct {
 	long    []query // those that run beside the short ones
 	short   string  // has a %d, for a number below shortKeys
 	table   string  // gets the appends
+
+	onlyEau2 bool
 }
 
 const (
@@ -37,7 +39,7 @@ func named(all []query, names ...string) []query {
 	return slices.DeleteFunc(slices.Clone(all), func(q query) bool { return !slices.Contains(names, q.Name) })
 }
 
-// workloads returns the lines of the two tables, for one node.
+// workloads returns the lines of the tables, for one node.
 func (o options) workloads() (totals, latencies []workload) {
 	tpch := workload{
 		name: "tpch", title: "TPC-H", table: "lineitem", queries: o.tpchQueries(o.scale),
@@ -82,11 +84,17 @@ func (s *session) clients(ctx context.Context, out io.Writer) error {
 		return nil
 	}
 	totals, latencies := s.workloads()
+	endless := slices.DeleteFunc(slices.Clone(totals), func(w workload) bool { return w.appends })
+	for i := range endless {
+		endless[i].onlyEau2 = true
+	}
 	return errors.Join(
 		s.clientTable(ctx, out, "total", "Seconds for all queries, twice, shared among clients", totals, s.totals,
 			"1 client", "8 clients", "32 clients", "200 clients"),
 		s.clientTable(ctx, out, "short", "Median and 95th percentile of a short query, in ms", latencies, s.latencies,
 			"without others", "beside 1 long", "beside 8 long"),
+		s.clientTable(ctx, out, "endless", "Seconds for 32 clients beside an endless query", endless, s.besideEndless,
+			"a small one", "a large one", "ratio", "its MB"),
 	)
 }
 
@@ -106,7 +114,7 @@ func (s *session) clientTable(
 			t = newTable(out, 38, append([]string{""}, head...)...)
 		}
 		for _, side := range s.sides(stored) {
-			if side.Duck && w.nodes > 1 {
+			if side.Duck && (w.nodes > 1 || w.onlyEau2) {
 				continue
 			} else if side.Duck {
 				w.nodes = 0
@@ -162,12 +170,10 @@ func (o options) totals(ctx context.Context, server sharedServer, w workload) (c
 	}
 	_, first = runShared(ctx, server, 1, texts, rows) // to warm up
 	for _, clients := range []int{1, 8, 32, 200} {
-		passes := max(2, (clients+len(texts)-1)/len(texts))
-		all := slices.Repeat(texts, passes)
-		rand.New(new(random(1))).Shuffle(len(all), func(i, k int) { all[i], all[k] = all[k], all[i] })
+		all, scale := shuffledPasses(texts, clients)
 		start := time.Now()
 		failures, err := runShared(ctx, server, clients, all, rows)
-		cell := fmt.Sprintf("%.2f", time.Since(start).Seconds()*2/float64(passes))
+		cell := fmt.Sprintf("%.2f", time.Since(start).Seconds()*scale)
 		if failures > 0 {
 			cell = fmt.Sprintf("%d fail", failures)
 		}
@@ -177,6 +183,15 @@ func (o options) totals(ctx context.Context, server sharedServer, w workload) (c
 		cells = append(cells, cell)
 	}
 	return cells, first
+}
+
+// shuffledPasses returns at least two passes over texts, with one text for each client, and the
+// factor that scales their time to two passes.
+func shuffledPasses(texts []string, clients int) (all []string, scale float64) {
+	passes := max(2, (clients+len(texts)-1)/len(texts))
+	all = slices.Repeat(texts, passes)
+	rand.New(new(random(1))).Shuffle(len(all), func(i, k int) { all[i], all[k] = all[k], all[i] })
+	return all, 2 / float64(passes)
 }
 
 // runShared lets clients take one statement after the other, and returns the number of failures

@@ -182,6 +182,10 @@
 // -patience. The others run joins or large aggregates without a pause. With appends, a further
 // client inserts 100 rows into the largest table every 50 ms.
 //
+// In clients/endless, 32 clients do as in clients/total beside a join that never ends: once a small
+// one, and once one that holds about a third of the budget. It is a failure if the ratio of their
+// times is above 2. At 10 they are stopped. DuckDB does not take part.
+//
 // In spill/half, a query needs what EXPLAIN ANALYZE shows for its largest operator. It runs in turn
 // with half of that as its memory_limit, and without one.
 //
