@@ -228,7 +228,8 @@ func (s *mixServer) run(m mix, limit time.Duration) mixRun {
 		answered := make(chan struct{})
 		if st.role == endless {
 			others.Go(func() {
-				if err := s.execute(mixCtx, st.sql); mixCtx.Err() == nil {
+				err := s.execute(mixCtx, st.sql)
+				if mixCtx.Err() == nil {
 					r.steps[i].err = fmt.Errorf("the endless statement has ended: %w", err)
 				}
 			})
