@@ -174,6 +174,11 @@ type probeWorker struct {
 
 func (p probeWorker) push(b *vector.Batch) error { return p.prober.Push(b) }
 
+func (p probeWorker) morselDone(seq uint64) error {
+	p.prober.Forget()
+	return p.sinkWorker.morselDone(seq)
+}
+
 // unmatchedSource has the build rows that follow the probe phase: see join.Join.Read.
 type unmatchedSource struct {
 	j *join.Join

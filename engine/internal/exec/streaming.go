@@ -150,6 +150,12 @@ func (p *projectWorker) run(b *vector.Batch) error {
 	return p.sinkWorker.push(&p.out)
 }
 
+// morselDone keeps an idle worker from holding on to the build side of a join that has ended.
+func (p *projectWorker) morselDone(seq uint64) error {
+	p.out.Forget()
+	return p.sinkWorker.morselDone(seq)
+}
+
 // countSink counts the morsels, and notes when the downstream sink needs no more rows.
 type countSink struct {
 	sink

@@ -30,6 +30,20 @@ func (b *Batch) Hold() *Batch {
 	return k
 }
 
+// Forget lets the sources of b be freed, although a worker keeps b for later rows. Project or Join
+// must have set it last, if anything has.
+func (b *Batch) Forget() {
+	clear(b.arrays)
+	clear(b.vecs)
+	b.unload(0)
+	clear(b.mine)
+	for _, v := range b.own {
+		if v != nil {
+			clear(v.Str)
+		}
+	}
+}
+
 // mayStay reports whether column i is an array that Hold need not copy. Few rows must not keep a
 // Transient one from being freed.
 func (b *Batch) mayStay(i int) bool {

@@ -86,6 +86,12 @@ func (j *Join) Prober(w int, push func(*vector.Batch) error) *Prober {
 // Push finds the matches of the rows of b, and passes on the rows of the result that they decide.
 func (p *Prober) Push(b *vector.Batch) error { return p.room.Run(b) }
 
+// Forget drops the references to the last rows, which may be those of a join that has ended.
+func (p *Prober) Forget() {
+	p.pairs.Forget()
+	p.out.Forget()
+}
+
 func (p *Prober) probe(b *vector.Batch) error {
 	if err := p.search.begin(b); err != nil {
 		return err

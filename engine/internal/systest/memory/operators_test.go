@@ -45,11 +45,10 @@ func TestOperatorsThatSpillSucceedWithManyThreads(t *testing.T) {
 // Each batch refers to some 200 MB of text.
 func TestRepeatedLongTextsAreCopiedInParts(t *testing.T) {
 	const budget, rows = 16 << 20, 2000
-	const repeated = "(SELECT s, UNNEST(RANGE(1000)) j FROM t)"
+	const repeated = "(SELECT s, UNNEST(RANGE(1000)) j FROM t WHERE i < 2)"
 	for _, threads := range []int{2, 64} {
 		e := OpenEngine(t, Options{Threads: threads, Memory: budget})
-		RowsOf(t, e, "CREATE TABLE t AS SELECT i, REPEAT(MD5(i::TEXT), 3000) s FROM range(400) r(i)")
-		RowsOf(t, e, "DELETE FROM t WHERE i >= 2")
+		RowsOf(t, e, "CREATE TABLE t AS SELECT i, REPEAT(MD5(i::TEXT), 3000) s FROM range(40) r(i)")
 		for _, query := range []string{
 			"SELECT s, j FROM " + repeated,
 			"SELECT s, ROW_NUMBER() OVER () FROM " + repeated,
@@ -69,6 +68,21 @@ func TestSortSpillsKeysWithALongCommonPrefix(t *testing.T) {
 		query := fmt.Sprintf("SELECT REPEAT('x', 30000) || (i %% %d) s FROM range(%d) r(i) ORDER BY s", keys, rows)
 		if n := countRows(t, e, query); n != rows {
 			t.Errorf("%d keys: %d rows", keys, n)
+		}
+	}
+}
+
+func TestLongTextsOfOtherNodesWaitOnDisk(t *testing.T) {
+	const budget, rows = 16 << 20, 1200
+	nodes := OpenNodes(t, 2, 1, Options{Threads: 16, Memory: budget})
+	CreateOn(t, fmt.Sprintf("CREATE TABLE t AS SELECT i FROM range(%d) r(i)", rows), rows/4, nodes[0])
+	ForcePlans(nodes)
+	for _, query := range []string{
+		"SELECT REPEAT(MD5(i::TEXT), 3000) FROM t",
+		"SELECT DISTINCT REPEAT(MD5(i::TEXT), 1000) FROM t",
+	} {
+		if n := countRows(t, nodes[0], query); n != rows {
+			t.Errorf("%s: %d rows", query, n)
 		}
 	}
 }
