@@ -28,7 +28,8 @@
 //
 // Batches are smaller in plans with many expressions, and are processed in parts if functions make
 // long strings. A batch only refers to its strings and lists, so a sink that copies rows takes it
-// in parts of up to [Memory.BatchBytes].
+// in parts of up to [Memory.BatchBytes]. If single rows are too large for all workers, those with
+// later morsels wait (pipeline_admit.go).
 //
 // # Scans
 //

@@ -35,12 +35,13 @@ func (q *query) pipeline(src source, s sink) (err error) {
 			q.cancel(err)
 		}
 	}
-	counted := q.losses != nil
+	counted, large := q.losses != nil, q.newLargeRows(len(workers))
 	var next atomic.Int64
 	var all sync.WaitGroup
 	for w := range workers {
 		work := func() error {
-			own, lost := &workers[w].ctx, &workers[w].losses
+			own, lost, admit := &workers[w].ctx, &workers[w].losses, large.worker(w)
+			defer admit.end()
 			own.Begin(ctx, q.job)
 			defer own.End()
 			sw, err := s.worker(w)
@@ -51,10 +52,11 @@ func (q *query) pipeline(src source, s sink) (err error) {
 				lost = nil
 			}
 			for m := next.Add(1) - 1; m < morsels; m = next.Add(1) - 1 {
+				admit.begin(m)
 				if err := q.checks.runEarly(); err != nil {
 					return err
 				}
-				if err := readMorsel(own, src, sw, w, int(m), q.rows, lost); err == errNoMorsel {
+				if err := readMorsel(own, src, sw, w, int(m), q.rows, lost, admit); err == errNoMorsel {
 					break
 				} else if err != nil {
 					return err
@@ -88,7 +90,7 @@ type pipelineWorker struct {
 	losses loss.Tally
 }
 
-func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int, lost *loss.Tally) error {
+func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int, lost *loss.Tally, a *admitter) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -96,14 +98,18 @@ func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int, 
 	own, _ := src.(numbered)
 	keep := own != nil && own.numbered()
 	var part *vector.Batch
+	var admit vector.Admitter
+	if a != nil {
+		admit = a
+	}
 	if s, ok := plainSource(src).(*scan); ok { // the scan's filter sees the rows first
-		s.workers[w].batch.Losses = lost
+		s.workers[w].batch.Losses, s.workers[w].batch.Admit = lost, admit
 	}
 	err := src.read(ctx, w, m, func(b *vector.Batch) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		b.Stop, b.Losses = stop, lost
+		b.Stop, b.Losses, b.Admit = stop, lost, admit
 		if !keep {
 			b.Seq = uint64(m)
 		}

@@ -128,7 +128,7 @@ func TestASortIsLeftSoon(t *testing.T) {
 // readAll pushes all rows of s.
 func (s *scan) readAll(t *testing.T, w sinkWorker) error {
 	for m := range s.morsels() {
-		if err := readMorsel(t.Context(), s, w, 0, m, vector.Size, nil); err != nil {
+		if err := readMorsel(t.Context(), s, w, 0, m, vector.Size, nil, nil); err != nil {
 			return err
 		}
 	}

@@ -23,6 +23,8 @@ type Batch struct {
 	Stop func() error
 	// Losses counts the values that expressions cannot convert. It is nil if nobody counts them.
 	Losses *loss.Tally
+	// Admit is that of the worker, or nil.
+	Admit Admitter
 	// Place is where the rows come from. A selection of the rows keeps the Place of the whole batch.
 	Place Place
 	// Expected is the number of rows that would get here from the whole scan if all batches were as
@@ -100,7 +102,7 @@ func (b *Batch) setSingleSource(lo int) {
 // possible. src must not change while b is in use.
 func (b *Batch) Project(src *Batch, computed []*Vec, from []int) {
 	b.Seq, b.Stop, b.Losses, b.Place, b.n, b.fresh = src.Seq, src.Stop, src.Losses, src.Place, src.n, false
-	b.Expected = src.Expected
+	b.Expected, b.Admit = src.Expected, src.Admit
 	b.unload(len(computed))
 	b.arrays, b.vecs, b.source = resize(b.arrays, len(computed)), resize(b.vecs, len(computed)), resize(b.source, len(computed))
 	last := len(src.rows) // the rows of computed vectors, which are all
@@ -143,6 +145,7 @@ func (b *Batch) Join(left *Batch, l []int32, right *Batch, r []int32) {
 		left, right = left.Detach(), right.Detach()
 	}
 	b.n, b.fresh, b.Place, b.Expected, b.Losses = left.n, false, Place{}, 0, cmp.Or(left.Losses, right.Losses)
+	b.Admit = cmp.Or(left.Admit, right.Admit)
 	if l != nil {
 		b.n = len(l)
 	}
@@ -340,7 +343,7 @@ func Range(lo, hi int) []int32 {
 // is asked for, so src must not change while b is in use.
 func (b *Batch) Sub(src *Batch, sel []int32) {
 	b.Seq, b.Stop, b.Losses, b.Place, b.room = src.Seq, src.Stop, src.Losses, src.Place, src.room
-	b.arrays, b.vecs = src.arrays, src.vecs
+	b.arrays, b.vecs, b.Admit = src.arrays, src.vecs, src.Admit
 	b.choose(src, sel)
 }
 
@@ -414,7 +417,7 @@ func (b *Batch) Detach() *Batch { return b.detachBut(nil) }
 // detachBut is Detach, but refers to the arrays of the columns for which stays, unless nil, is set.
 func (b *Batch) detachBut(stays []bool) *Batch {
 	if b.fresh {
-		b.Stop = nil
+		b.Stop, b.Admit = nil, nil
 		return b
 	}
 	cols := make([]*Vec, len(b.cols))

@@ -25,11 +25,18 @@ type Room struct {
 	share   int           // the same for a batch of several rows
 	budget  column.Budget // nil if there is no limit
 	oneRow  bool          // the batch cannot be split
+	admit   Admitter      // that of such a batch, or nil
 	refused error         // error of the budget
 	run     func(*Batch) error
 	vecs    []*Vec   // vectors computed in this room
 	undo    []func() // undoes the losses of the batch, if it must be split and retried
 	shared  []Shared
+}
+
+// Admitter limits how many workers compute large rows at the same time.
+type Admitter interface {
+	// Admit waits until the worker may take some bytes for one row.
+	Admit(bytes int64)
 }
 
 const (
@@ -73,6 +80,9 @@ func (r *Room) Take(n int) error {
 	more := max(-r.left, step)
 	if r.taken+more > r.most {
 		return ErrRoom
+	}
+	if r.admit != nil {
+		r.admit.Admit(int64(r.taken + more))
 	}
 	if r.budget != nil {
 		if r.refused = r.budget.Grow(int64(more), "what functions make"); r.refused != nil {
@@ -178,9 +188,9 @@ var errSplit = errors.New("vector: the batch must be split")
 // try passes all of b to the worker's function, and returns the bytes that this has used.
 func (r *Room) try(b *Batch) (used int, err error) {
 	b.room, r.left, r.refused, r.undo = r, freeRoom, nil, r.undo[:0]
-	r.most, r.oneRow = r.share, b.n <= 1
+	r.most, r.oneRow, r.admit = r.share, b.n <= 1, nil
 	if r.oneRow {
-		r.most = rowRoom
+		r.most, r.admit = rowRoom, b.Admit
 	}
 	err = r.run(b)
 	used = freeRoom + r.taken - r.left

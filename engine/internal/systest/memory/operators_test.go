@@ -86,3 +86,13 @@ func TestLongTextsOfOtherNodesWaitOnDisk(t *testing.T) {
 		}
 	}
 }
+
+// The workers would together need twice the budget, and can no longer start again.
+func TestManyThreadsStreamRowsThatAreTooLargeForAll(t *testing.T) {
+	e := OpenEngine(t, Options{Threads: 64, Memory: 64 << 20})
+	CreateOn(t, "CREATE TABLE t AS SELECT i FROM range(4000) r(i)", 100, e)
+	query := "SELECT REPEAT(MD5(i::TEXT), IF(i < 2000, 1, 250000)) FROM t WHERE i % 100 = 0"
+	if n := countRows(t, e, query); n != 40 {
+		t.Errorf("%d rows", n)
+	}
+}
