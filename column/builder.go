@@ -41,6 +41,7 @@ type Builder struct {
 	plain       bool // STRING values go to off and data, not to codes
 	onTrial     bool // plain is provisional until Finish decides: see dictTrial
 	codes       []uint32
+	measured    struct{ rows, bytes int } // see CodedTextLen
 	dictEncoder dictEncoder
 	recoder     recoder
 	off         []int32
@@ -91,6 +92,22 @@ func (b *Builder) Len() int { return b.n }
 
 // TextLen returns the number of bytes in the plain strings added so far.
 func (b *Builder) TextLen() int { return len(b.data) }
+
+// CodedTextLen returns the number of bytes in the strings that are codes so far. A later string
+// that the dictionary does not accept makes them all plain.
+func (b *Builder) CodedTextLen() int {
+	codes, ok := b.Codes()
+	if !ok {
+		return 0
+	}
+	m, off := &b.measured, b.dictEncoder.table.off
+	for ; m.rows < len(codes); m.rows++ {
+		if !b.isNull(m.rows) {
+			m.bytes += int(off[codes[m.rows]+1] - off[codes[m.rows]])
+		}
+	}
+	return m.bytes
+}
 
 // Full reports whether the caller should finish the chunk, because it has enough rows or much text.
 // Ask after every vector: the text of one chunk must stay below 2 GiB.
@@ -261,6 +278,7 @@ func (b *Builder) Truncate(n int) {
 		}
 	}
 	b.n = n
+	b.measured.rows, b.measured.bytes = 0, 0
 	if len(b.null)*64 > n {
 		b.null = b.null[:(n+63)/64]
 		if n%64 != 0 {
@@ -272,6 +290,7 @@ func (b *Builder) Truncate(n int) {
 // reset empties the Builder for the next chunk.
 func (b *Builder) reset() {
 	b.n, b.null, b.whole, b.reserved, b.onTrial = 0, b.null[:0], nil, false, false
+	b.measured.rows, b.measured.bytes = 0, 0
 	b.bools, b.ints, b.floats = b.bools[:0], b.ints[:0], b.floats[:0]
 	b.codes, b.off, b.data = b.codes[:0], b.off[:1], b.data[:0]
 	b.uuids.on = b.uuids.allowed && (!b.uuids.repeat || b.lacksDict())

@@ -10,7 +10,8 @@
 // chunks are then built and compressed side by side, by a task.Team. Chunks take turns with a
 // column's dictionary, so the rows, their chunks and their codes do not depend on the threads.
 // Chunks on their way take up to an eighth of the budget. If one needs more, the Writer copies its
-// rows at once.
+// rows at once. A chunk ends at a share of the budget (writer_size.go), so that the query keeps the
+// memory that it needs.
 //
 // # Appends
 //

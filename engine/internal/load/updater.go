@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -19,8 +20,8 @@ const (
 	moveCost = 8
 	// maxWaiting limits the bytes of new values that wait for the other rows of their chunks.
 	maxWaiting = 256 << 20
-	// maxQueryRoom is what these values and the dictionaries leave for the batches of the query.
-	maxQueryRoom = 4 << 20
+	// minQueryRoom is what an update leaves for its query, even of a table in memory.
+	minQueryRoom = 4 << 20
 )
 
 // Updater gives rows of a table new values in some columns, and needs no values of the others. It
@@ -95,7 +96,7 @@ func NewUpdater(ctx context.Context, t *cluster.Table, cols []int, moved *Writer
 }
 
 func newUpdater(w *cluster.Writer, t *cluster.Table, cols []int, share float64, moved *Writer) *Updater {
-	moved.queryRoom = min(moved.memory.Limit()/4, maxQueryRoom)
+	moved.queryRoom = max(moved.queryRoom, min(moved.memory.Limit()/4, minQueryRoom))
 	return &Updater{
 		table: t, cols: cols, share: share, patch: newPatchWriter(w, t, cols, moved), moved: moved,
 		chunks: make([]chunkUpdate, t.Chunks()),
@@ -168,6 +169,8 @@ func weightOf(values []*vector.Vec) (bytes int64) {
 			for _, c := range v.Code {
 				bytes += int64(off[c+1] - off[c])
 			}
+		case v.Type == column.String && v.Const:
+			bytes += v.TextLen() * int64(v.Len())
 		case v.Type == column.String:
 			bytes += 8*int64(v.Len()) + v.TextLen()
 		}
@@ -194,17 +197,17 @@ func (u *Updater) flush(ctx context.Context, except int) error {
 	return u.moveRows(ctx, due)
 }
 
-// threads returns the number of chunks that are written at a time.
-func (u *Updater) threads() int {
+// workers returns the number of chunks that are written at a time, if each reads some bytes.
+func (u *Updater) workers(read int64) int {
 	const valueBytes = 128 // enough for all copies of a short string
-	fitting := u.moved.memory.Limit() / 4 / int64(column.ChunkRows*len(u.cols)*valueBytes)
-	return int(max(1, min(fitting, int64(u.moved.memory.Caps().LimitThreads(u.moved.loader.Runner.Threads)))))
+	bytes := max(int64(column.ChunkRows*len(u.cols)*valueBytes), 2*read)
+	return schedule.Workers(u.moved.background.team.Threads(), u.moved.memory.Limit(), bytes)
 }
 
 // patchChunks writes the patches of those chunks that have enough new values.
 func (u *Updater) patchChunks(ctx context.Context, chunks []int) error {
 	g, ctx := task.WithContext(ctx)
-	g.SetLimit(u.threads())
+	g.SetLimit(u.workers(0))
 	for _, chunk := range chunks {
 		c := &u.chunks[chunk]
 		enough := max(MinPatchRows, int(u.share*float64(u.table.ChunkRows(chunk))/moveCost))

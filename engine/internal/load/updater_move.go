@@ -2,6 +2,7 @@ package load
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -20,7 +21,7 @@ const maxMovedRows = 4 * vector.Size
 // them in their order.
 func (u *Updater) moveRows(ctx context.Context, chunks []int) error {
 	g, ctx := task.WithContext(ctx)
-	g.SetLimit(u.threads())
+	g.SetLimit(u.workers(u.largestChunk(chunks)))
 	turn := make(chan struct{})
 	close(turn)
 	for _, chunk := range chunks {
@@ -51,16 +52,16 @@ func (u *Updater) move(ctx context.Context, chunk int, parts []updatePart, turn 
 			}
 		}
 		slices.Sort(ids)
-		others, err := u.readOthers(ctx, chunk, ids)
-		if err == nil {
-			err = receive(ctx, turn)
-		}
-		if err == nil && u.beforeMove != nil {
-			err = u.beforeMove(ctx, chunk)
-		}
-		for i := 0; i < n && err == nil; i++ {
-			err = u.movePart(ctx, parts[i], ids, others)
-		}
+		err := u.readOthers(ctx, chunk, ids, func(found []int64, others []*column.Array) error {
+			err := receive(ctx, turn)
+			if err == nil && u.beforeMove != nil {
+				err = u.beforeMove(ctx, chunk)
+			}
+			for i := 0; i < n && err == nil; i++ {
+				err = u.movePart(ctx, parts[i], found, others)
+			}
+			return err
+		})
 		if err != nil {
 			return err
 		}
@@ -70,9 +71,24 @@ func (u *Updater) move(ctx context.Context, chunk int, parts []updatePart, turn 
 	return nil
 }
 
-// readOthers returns some rows of a chunk, whose ids ascend. The updated columns are nil. It is a
-// query, so that another node with the chunk sends only these rows.
-func (u *Updater) readOthers(ctx context.Context, chunk int, ids []int64) ([]*column.Array, error) {
+// largestChunk returns the most memory that all columns of one of some chunks take.
+func (u *Updater) largestChunk(chunks []int) (most int64) {
+	for _, chunk := range chunks {
+		size := int64(0)
+		for col := range u.table.Fields() {
+			size += u.table.CursorSize(chunk, col)
+		}
+		most = max(most, size)
+	}
+	return most
+}
+
+// readOthers passes some rows of a chunk, whose ids ascend, to f in parts of limited size. The
+// updated columns are nil. It is a query, so that another node with the chunk sends only these
+// rows.
+func (u *Updater) readOthers(
+	ctx context.Context, chunk int, ids []int64, f func(ids []int64, arrays []*column.Array) error,
+) error {
 	scan := plan.NewScan(u.table.WithRowIDs())
 	scan.Cols = slices.DeleteFunc(scan.Cols, func(col int) bool { return slices.Contains(u.cols, col) })
 	idColumn := len(scan.Cols) - 1
@@ -80,38 +96,71 @@ func (u *Updater) readOthers(ctx context.Context, chunk int, ids []int64) ([]*co
 	for _, id := range ids {
 		wanted.List = append(wanted.List, column.IntValue(id))
 	}
-	builders := make([]*columnBuilder, idColumn)
-	for i := range builders {
-		builders[i] = u.moved.newScratch(scan.Cols[i], len(ids), false)
-	}
-	o, found := u.moved.loader.Runner.Options(ctx), make([]int64, 0, len(ids))
+	rows := &movedRows{writer: u.moved, cols: scan.Cols[:idColumn], ids: ids, pass: f}
+	o := u.moved.loader.Runner.Options(ctx)
 	o.ExactOrder = true
 	err := exec.InOrder(ctx, optimize.Narrow(scan.Within([]int{chunk}), wanted), o, func(b *vector.Batch) error {
-		for i, to := range builders {
-			to.put(b, i, 0, b.Len(), u.moved.takesChildren(b, i, scan.Cols[i], &to.nested))
-		}
-		found = append(found, b.Col(idColumn).Int...)
-		return nil
+		return b.InPlainParts(u.moved.stepText(), rows.add)
 	})
-	if err != nil {
-		return nil, err
-	} else if !slices.Equal(found, ids) {
-		return nil, fmt.Errorf("chunk %d of %s lacks rows that were to be updated", chunk, u.table.Name())
+	if err == errMissingRows || err == nil && len(rows.ids) > 0 {
+		return fmt.Errorf("chunk %d of %s lacks rows that were to be updated", chunk, u.table.Name())
 	}
-	arrays := make([]*column.Array, len(u.table.Fields()))
-	for i, b := range builders {
-		arrays[scan.Cols[i]] = b.finishScratch()
-	}
-	return arrays, nil
+	return err
 }
 
-// movePart appends the rows of p. others is the result of readOthers for ids, which include theirs.
-func (u *Updater) movePart(ctx context.Context, p updatePart, ids []int64, others []*column.Array) error {
-	positions := make([]int32, len(p.sel))
-	for i, at := range p.sel {
-		position, _ := slices.BinarySearch(ids, p.ids[at])
-		positions[i] = int32(position)
+var errMissingRows = errors.New("rows are missing")
+
+// movedRows collects the columns that an update does not change.
+type movedRows struct {
+	writer *Writer
+	cols   []int
+	ids    []int64 // those of the rows that are not passed on yet
+	pass   func(ids []int64, arrays []*column.Array) error
+
+	builders []*columnBuilder
+	rows     int
+	text     int64
+}
+
+// add takes the next rows, whose last column has their ids. It passes on all that it has if these
+// are the last, or have much text.
+func (m *movedRows) add(b *vector.Batch) error {
+	expected := m.ids[m.rows:min(m.rows+b.Len(), len(m.ids))]
+	if !slices.Equal(b.Col(len(m.cols)).Int, expected) {
+		return errMissingRows
 	}
+	for i, col := range m.cols {
+		if i == len(m.builders) {
+			m.builders = append(m.builders, m.writer.newScratch(col, len(m.ids), false))
+		}
+		to := m.builders[i]
+		to.put(b, i, 0, b.Len(), m.writer.takesChildren(b, i, col, &to.nested))
+	}
+	m.rows += b.Len()
+	m.text += textOf(b, b.TextBounds())
+	if m.rows < len(m.ids) && m.text < m.writer.stepText() {
+		return nil
+	}
+	ids, arrays := m.ids[:m.rows], make([]*column.Array, len(m.writer.fields))
+	for i, to := range m.builders {
+		arrays[m.cols[i]] = to.finishScratch()
+	}
+	m.ids, m.builders, m.rows, m.text = m.ids[m.rows:], nil, 0, 0
+	return m.pass(ids, arrays)
+}
+
+// movePart appends those rows of p that have some ids. others has their other columns.
+func (u *Updater) movePart(ctx context.Context, p updatePart, ids []int64, others []*column.Array) error {
+	sel, positions := make([]int32, 0, len(p.sel)), make([]int32, 0, len(p.sel))
+	for _, at := range p.sel {
+		if position, found := slices.BinarySearch(ids, p.ids[at]); found {
+			sel, positions = append(sel, at), append(positions, int32(position))
+		}
+	}
+	if len(sel) == 0 {
+		return nil
+	}
+	p.sel = sel
 	arrays, values := make([]*column.Array, len(others)), make([]*vector.Vec, len(others))
 	for col, a := range others {
 		switch {

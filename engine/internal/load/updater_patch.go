@@ -43,8 +43,11 @@ func (p *patchWriter) write(ctx context.Context, chunk int, c *chunkUpdate) (ok 
 	const copies = 3
 	old, bytes, err := p.readOld(ctx, chunk, c)
 	bytes += c.bytes
-	if old == nil || bytes > 2*column.ChunkText || p.rows.memory.Grow(copies*bytes, "an update") != nil {
+	if old == nil || bytes > 2*column.ChunkText {
 		return false, err
+	}
+	if p.rows.memory.GrowBeside(copies*bytes, p.rows.queryRoom, "an update") != nil {
+		return false, nil
 	}
 	defer p.rows.memory.Shrink(copies * bytes)
 	arrays, err := p.newValues(c)

@@ -3,7 +3,6 @@ package load
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"sync/atomic"
 
@@ -65,7 +64,7 @@ type Writer struct {
 	memory    *exec.Memory
 	held      atomic.Int64 // bytes of memory, until the end
 	rows      int64        // the part of held for rows of the current chunk
-	queryRoom int64        // bytes that the dictionaries leave free
+	queryRoom int64        // bytes that dictionaries and updates leave free
 
 	background *background
 	begun      chan struct{} // closed when the first chunk goes to w
@@ -77,6 +76,9 @@ func (l *Loader) writer(ctx context.Context, w *cluster.Writer, fields []column.
 		w: w, conformer: conform.New(w, isStrict, ""), loader: l, fields: fields, kinds: w.Kinds(),
 		builders: make([]*columnBuilder, len(fields)), dicts: make([]*column.DictBuilder, len(fields)),
 		chunkRows: l.ChunkRows, chunkText: l.ChunkText, memory: exec.MemoryOf(ctx, l.Runner.Memory),
+	}
+	if l.Dir != "" { // a table in memory would only be larger without its dictionaries
+		t.queryRoom = t.memory.Limit() / 4
 	}
 	t.begin(task.NewTeam(ctx, t.memory.Caps().LimitThreads(l.Runner.Threads)))
 	return t
@@ -196,11 +198,6 @@ func (t *Writer) release() {
 	t.rows = 0
 }
 
-// stringBatchBytes is the number of bytes that are added to a column of strings before the Writer
-// checks whether the chunk is full. Even with the earlier strings of the chunk, and one more
-// string, 32-bit offsets can reach that much.
-const stringBatchBytes = 64 << 20
-
 // Row adds a row.
 func (t *Writer) Row(ctx context.Context, row []column.Value) error {
 	for i, b := range t.builders {
@@ -216,7 +213,7 @@ func (t *Writer) Rows(ctx context.Context, n int, texts [][]string, put func(col
 		room := t.ChunkRows() - t.builders[0].Len()
 		hi := lo + min(n-lo, max(room, 1))
 		for _, text := range texts {
-			hi = lo + vector.FirstText(text[lo:hi], cmp.Or(t.chunkText, stringBatchBytes))
+			hi = lo + vector.FirstText(text[lo:hi], cmp.Or(t.chunkText, int(t.stepText())/len(texts)))
 		}
 		for i, b := range t.builders {
 			put(i, b.Builder, lo, hi)
@@ -231,12 +228,16 @@ func (t *Writer) Rows(ctx context.Context, n int, texts [][]string, put func(col
 
 // Batch adds a copy of the rows of a batch.
 func (t *Writer) Batch(ctx context.Context, b *vector.Batch) error {
+	return b.InPlainParts(t.stepText(), func(part *vector.Batch) error { return t.addPart(ctx, part) })
+}
+
+// addPart is Batch for one row, or for rows with at most stepText.
+func (t *Writer) addPart(ctx context.Context, b *vector.Batch) error {
 	var texts [][]string
 	children := make([]bool, len(t.fields))
-	for i, text := range b.TextBounds()[:len(t.fields)] {
+	for i := range t.fields {
 		children[i] = t.takesChildren(b, i, i, &t.builders[i].nested)
-		mayBeLong := b.IsNested(i) || text > int64(cmp.Or(t.chunkText, stringBatchBytes))
-		if mayBeLong && !children[i] {
+		if t.chunkText > 0 && (b.IsNested(i) || b.TextBounds()[i] > int64(t.chunkText)) {
 			texts = append(texts, b.Col(i).Strings())
 		}
 	}
@@ -247,45 +248,16 @@ func (t *Writer) Batch(ctx context.Context, b *vector.Batch) error {
 
 // added writes the chunk if it is full. Call it when all builders have the same number of rows.
 func (t *Writer) added(ctx context.Context) error {
-	bytes := int64(0)
-	for _, b := range t.builders {
-		bytes += 8*int64(b.Len()) + int64(b.TextLen()) + b.nested.weight
-	}
+	bytes, text := t.size()
 	hasRoom, err := t.reserve(bytes)
 	if err != nil {
 		return err
 	}
-	if !hasRoom || t.verbatim && bytes >= t.memory.Limit()/16 { // a compaction leaves the memory to queries
+	isLarge := bytes >= t.maxBytes() || text >= t.maxText()
+	if !hasRoom || isLarge || t.isFull() {
 		return t.flush(ctx)
 	}
-	for _, b := range t.builders {
-		hasMuchText := b.nested.weight >= column.ChunkText || t.chunkText > 0 && b.TextLen() >= t.chunkText
-		if b.Full() || b.Len() >= t.ChunkRows() || hasMuchText {
-			return t.flush(ctx)
-		}
-	}
 	return nil
-}
-
-// reserve takes memory for a chunk that has grown to some bytes, and reports whether it may grow
-// further. The query and the dictionaries may have left none. The chunk then ends early, but not
-// before it has one step. It is an error only for rows that far exceed the reserved memory, and for
-// a compaction, which must not leave small chunks.
-func (t *Writer) reserve(bytes int64) (hasRoom bool, err error) {
-	if bytes <= t.rows {
-		return true, nil
-	}
-	step := min(1<<20, t.memory.Limit()/16) // bytes to reserve at a time
-	more := max(bytes-t.rows, step)
-	if err = t.take(more); err == nil {
-		t.rows += more
-		return true, nil
-	}
-	_, isRefusal := errors.AsType[*exec.ErrMemory](err)
-	if isRefusal && !t.verbatim && more <= 2*step {
-		return bytes < step, nil
-	}
-	return false, err
 }
 
 // flush stores the current chunk, if it has rows: in the background, unless it is small or memory

@@ -54,6 +54,7 @@ type queuedChunk struct {
 	parts []batchPart
 	rows  int
 	text  []int64 // an upper bound of each column's length
+	total int64   // the text of all columns: see Writer.maxText
 	bytes int64   // the memory reserved for the chunk
 
 	// turns has a channel for each column, which is closed when the next chunk may use its builder.
@@ -76,11 +77,14 @@ func (q *queryWriter) add(ctx context.Context, b *vector.Batch) error {
 		}
 	}
 	text, bytes := b.TextBounds()[:len(t.fields)], b.Bytes()
+	total := textOf(b, text)
 	for lo := 0; lo < b.Len(); {
 		c := q.chunk()
 		hi := min(b.Len(), lo+t.ChunkRows()-c.rows)
 		share := bytes * int64(hi-lo) / int64(b.Len())
-		if !c.addText(text, cmp.Or(t.chunkText, column.ChunkText)) || !t.background.reserve(ctx, share) {
+		c.total += total
+		fits := c.addText(text, cmp.Or(t.chunkText, column.ChunkText)) && c.total < t.maxText()
+		if !fits || !t.background.reserve(ctx, share) {
 			c.parts = append(c.parts, batchPart{b, lo, b.Len()})
 			return q.copyNow(ctx)
 		}
@@ -105,6 +109,7 @@ func (q *queryWriter) chunk() *queuedChunk {
 		for col, b := range q.t.builders {
 			q.open.rows, q.open.text[col] = b.Len(), int64(b.TextLen())+b.nested.weight
 		}
+		_, q.open.total = q.t.size()
 	}
 	return q.open
 }
