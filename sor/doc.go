@@ -19,9 +19,9 @@
 // CSV and JSON are read in the same way: see [Format] and [Layout].
 //
 // [Open] returns an [Input] for a file, and [Input.Read] returns its rows as columnar chunks.
-// Several workers read parts of the text in parallel. The [Report] says what was lost, line by
-// line, as if a single worker had read the text. A [Writer] writes rows so that they read back
-// equal.
+// Several workers read parts of the text in parallel, as many as the budget has room for. The
+// [Report] says what was lost, line by line, as if a single worker had read the text. A [Writer]
+// writes rows so that they read back equal.
 //
 // A kernel finds the fields of some hundred rows (scan_marks.go), which are then converted a column
 // at a time (convert.go). Irregular rows take a slow path, which defines each format.

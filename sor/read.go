@@ -231,6 +231,8 @@ type reader struct {
 	end    int64  // see Schema.End
 
 	dictMemory *budget.Share // nil without a budget
+	workers    int           // see sizeParts
+	workerFree int64         // bytes that each of them need not reserve
 
 	target    *target     // nil if there is none, or the caller has given the Schema
 	overruled bool        // the target has changed the layout
@@ -388,20 +390,7 @@ func (rd *reader) from() int64 { return max(rd.o.From, rd.layout.Start-1) }
 
 // rows reads the slice and emits its chunks.
 func (rd *reader) rows(ctx context.Context) error {
-	chunk := min(rd.schema.RowBytes, maxRowLimit) * int64(min(rd.o.ChunkRows, maxRowLimit))
-	most := int64(64 << 20)
-	if rd.o.streams() { // its chunk should still be in the processor's cache when it is consumed
-		most = 4 << 20
-	}
-	// A part takes several times the memory of its text, until all parts before it are accounted
-	// for.
-	if m := rd.o.Memory; m != nil {
-		most = min(most, m.Limit()/int64(8*rd.o.Threads))
-	}
-	chunk = max(min(chunk, most), 64<<10)
-	if rd.o.part > 0 {
-		chunk = int64(rd.o.part)
-	}
+	chunk := rd.sizeParts()
 	rd.resetRejects()
 	rd.causes = map[int64]error{}
 	state := &runningTotal{report: rd.report, causes: rd.causes, spellings: rd.spellings, limit: rd.o.newProblemLimit()}
@@ -498,7 +487,7 @@ func (rd *reader) ranges(state *runningTotal, chunk int64) *ranges {
 	if rd.o.part > 0 {
 		r.step = chunk
 	} else {
-		r.cut(chunk, rd.o.Threads)
+		r.cut(chunk, rd.workers)
 	}
 	return r
 }

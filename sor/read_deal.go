@@ -94,7 +94,7 @@ func (rd *reader) deal(ctx context.Context, state *runningTotal, chunk int64) (b
 		return 0, d.Deal(ctx, t)
 	}
 	chunk = min(chunk, maxStreamPart)
-	memory := account{budget: o.Memory}
+	memory := account{budget: o.Memory, free: accountFree}
 	defer memory.close()
 	st := newStream(state, reserveBuffers(&memory, d.Hands()+1, chunk))
 	t.Next = st.deal
@@ -183,7 +183,7 @@ func (rd *reader) useSetup() error {
 // receive hands the parts of the Hand to st.take. It gets one while the workers parse others.
 func (rd *reader) receive(ctx context.Context, st *stream) error {
 	defer close(st.parts)
-	memory := account{budget: rd.o.Memory} // the workers count the other buffers
+	memory := account{budget: rd.o.Memory, free: accountFree} // the workers count the other buffers
 	defer memory.close()
 	for {
 		var buf []byte

@@ -4,18 +4,48 @@ import (
 	"context"
 	"io"
 
+	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // maxStreamPart limits the usual part of a stream, whose whole text is in memory.
 const maxStreamPart = 32 << 20
 
+// budget returns the bytes of o.Memory, or 0 if there is no limit.
+func (o *Options) budget() int64 {
+	if o.Memory == nil {
+		return 0
+	}
+	return o.Memory.Limit()
+}
+
+// sizeParts returns the bytes of a part, and decides how many workers read at a time.
+func (rd *reader) sizeParts() (part int64) {
+	o := &rd.o
+	size := readoptions.RowSize{Bytes: rd.schema.RowBytes, Columns: len(rd.schema.Fields), Stored: o.Use == nil}
+	switch {
+	case o.part > 0:
+		part = int64(o.part)
+	case o.streams():
+		part = size.QueryPart(o.ChunkRows, o.budget())
+	default:
+		part = size.LoadPart(o.ChunkRows, o.budget(), o.Threads)
+	}
+	rd.workers = schedule.Workers(o.Threads, o.budget(), size.WorkerBytes(part))
+	rd.workerFree = 2 * accountFree / int64(max(rd.workers, 2))
+	if o.streams() { // the query has reserved so much
+		rd.workerFree = max(rd.workerFree, size.WorkerBytes(part))
+	}
+	return part
+}
+
 // runWorkers reads the slice in parts of about chunk bytes. before is the number of line breaks
 // before the slice of a stream.
 func (rd *reader) runWorkers(ctx context.Context, state *runningTotal, chunk int64) (before int64, err error) {
 	g, gctx := task.WithContext(ctx)
 	var source parts
-	workers := rd.o.Threads
+	workers := rd.workers
 	switch {
 	case rd.o.SQL.Hooks.Hand != nil:
 		st := newStream(state, workers+1)

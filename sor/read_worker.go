@@ -26,17 +26,18 @@ var slotBytes = [...]int64{column.Bool: 1, column.Int: 8, column.Float: 8, colum
 // account is the memory that one goroutine has reserved from a budget, in large steps.
 type account struct {
 	budget Budget // nil if there is no limit
+	free   int64  // bytes that it need not reserve
 	held   int64
 }
 
 const (
 	accountStep = 1 << 20
-	accountFree = 4 << 20 // memory that every read may use without reserving it
+	accountFree = 4 << 20 // memory that each of two workers may use without reserving it
 )
 
 // hold makes sure that the account has n bytes. It keeps them until close, as buffers do.
 func (a *account) hold(n int64) error {
-	n -= accountFree
+	n -= a.free
 	if n <= a.held || a.budget == nil {
 		return nil
 	}
@@ -160,7 +161,7 @@ func newWorker(rd *reader) *worker {
 	w.useSpellings(rd.schema.Spellings)
 	w.files = rd.files.builders()
 	w.values, w.fits = make([]column.Value, len(w.types)), make([]fit, len(w.types))
-	w.memory.budget = rd.o.Memory
+	w.memory = account{budget: rd.o.Memory, free: rd.workerFree}
 	w.most = min(2*rd.o.ChunkRows, maxCells/len(w.types))
 	fields := len(w.types)
 	if w.tail = rd.layout.Tail && rd.layout.Width == fields+1; w.tail {

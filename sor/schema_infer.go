@@ -8,6 +8,8 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -149,11 +151,13 @@ func (rd *reader) inferAll(ctx context.Context) error {
 		return err
 	}
 	source := &ranges{source: in.source, relay: newRelay(&runningTotal{}), pos: max(rd.layout.Start-1, 0), end: in.source.Size()}
-	source.cut(8<<20, rd.o.Threads)
+	size := readoptions.RowSize{Bytes: rd.sample.rowBytes(), Columns: len(rd.sample.types)}
+	workers := schedule.Workers(rd.o.Threads, rd.o.budget(), size.WorkerBytes(size.Bytes))
+	source.cut(8<<20, workers)
 	if rd.layout.OpenRows {
 		source.cutter = newCutter(rd)
 	}
-	surveys := make([]*survey, rd.o.Threads)
+	surveys := make([]*survey, workers)
 	g, gctx := task.WithContext(ctx)
 	for i := range surveys {
 		surveys[i] = newSurvey(rd.sample, &rd.o)

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/sor"
 )
@@ -47,7 +48,9 @@ func (l *Loader) Lines(ctx context.Context, to Target, paths []string) (rows int
 	defer w.Abort()
 	var next atomic.Int64
 	g, gctx := task.WithContext(ctx)
-	for range min(l.Runner.ThreadsFor(ctx), len(ranges)) {
+	const workerBytes = 4 * lineBytes // the text, the builder, the array, and its packed form
+	workers := schedule.Workers(l.Runner.ThreadsFor(ctx), l.Runner.Memory.Limit(), workerBytes)
+	for range min(workers, len(ranges)) {
 		g.Work(gctx, func(gctx context.Context) error {
 			r := lineReader{builder: column.NewBuilder(column.String, nil), memory: l.Runner.Memory.For(gctx)}
 			defer func() { r.memory.Shrink(r.held) }()

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/types/times"
 	"github.com/eau2db/eau2/sor"
@@ -202,7 +203,8 @@ func (c *Cache) serveSurvey(ctx context.Context, request []byte, out func([]byte
 func (t *textTable) statsOf(ctx context.Context, ranges []int) ([][]column.Stats, error) {
 	stats := make([][]column.Stats, len(ranges))
 	g, ctx := task.WithContext(ctx)
-	g.SetLimit(t.cache.loader.Runner.Options(ctx).ThreadCount())
+	o := t.cache.loader.Runner.Options(ctx)
+	g.SetLimit(schedule.Workers(o.ThreadCount(), o.Memory.Limit(), t.WorkerBytes(t.cols, o.Memory.Limit())))
 	for i, r := range ranges {
 		g.Go(func() error {
 			columns, err := t.read(ctx, r, false)

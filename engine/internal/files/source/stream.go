@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/tables/contract"
 	"github.com/eau2db/eau2/internal/types/times"
 	"github.com/eau2db/eau2/sor"
@@ -47,6 +49,7 @@ type stream struct {
 var (
 	_ plan.Streamer            = (*stream)(nil)
 	_ plan.PrefilteredStreamer = (*stream)(nil)
+	_ contract.BufferedTable   = (*stream)(nil)
 	_ contract.LeafTable       = (*stream)(nil)
 )
 
@@ -77,6 +80,12 @@ func (s *stream) ChunkStats(chunk, col int) column.Stats {
 	return stats
 }
 
+// WorkerBytes implements contract.BufferedTable.
+func (s *stream) WorkerBytes(_ []int, budget int64) int64 {
+	size := readoptions.RowSize{Bytes: s.rowBytes, Columns: len(s.fields)}
+	return size.WorkerBytes(size.QueryPart(streamRows, budget))
+}
+
 // Stream implements plan.Streamer.
 func (s *stream) Stream(ctx context.Context, scan *plan.Scan, emit func(number, rows int, arrays []*column.Array) error) error {
 	return s.StreamWith(ctx, scan, nil, emit)
@@ -91,6 +100,7 @@ func (s *stream) StreamWith(
 	o := s.readOptions(ctx, leaves.read)
 	o.Use.Shapeless, o.SQL.Hooks.NewRowFilter = leaves.shapeless, s.newRowFilters(scan, leaves, f)
 	o.ChunkRows, o.Use.Borrows = streamRows, true
+	o.Threads = exec.Readers(ctx, o.Threads)
 	if s.maxRows > 0 {
 		o.Threads = 1 // one thread shows the query all rows before the limit is reached
 	}

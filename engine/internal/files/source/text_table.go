@@ -102,6 +102,12 @@ func (c *Cache) newTextTable(ctx context.Context, path string, of description) (
 	return t, nil
 }
 
+// WorkerBytes implements contract.BufferedTable. The columns that are not used take little.
+func (t *textTable) WorkerBytes([]int, int64) int64 {
+	size := readoptions.RowSize{Bytes: t.schema.RowBytes, Columns: len(t.cols)}
+	return size.WorkerBytes(t.cuts[0].Len) / 2
+}
+
 // text is the text of some files, and how to read it. That of openText need not be closed: its
 // files are those of objstore.
 type text struct {
