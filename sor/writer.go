@@ -17,13 +17,15 @@ import (
 // <>, and BOOL values are 0 and 1. A FLOAT is the shortest text that gives the same bits, always
 // with a point or an exponent. Inference also gives the same types, for every column with a value
 // in the first 500 rows: if an INT column has only 0 and 1 there, its first value is written as +0
-// or +1, which is always an INT. Only one goroutine may use a Writer at a time.
+// or +1, which is always an INT. If these rows are long, further values may get the sign. Only one
+// goroutine may use a Writer at a time.
 type Writer struct {
 	w      io.Writer
 	fields []column.Field
 	buf    []byte
 	rows   int64
-	ints   []firstInt // nil once the first 500 rows are written
+	ints   []firstInt // nil once the first rows are written
+	signs  bool       // the first rows are too long to hold back, so each 0 and 1 in them gets a sign
 	err    error      // the error of w
 }
 
@@ -35,6 +37,9 @@ type firstInt struct {
 
 // writeBytes is the number of bytes that a Writer collects before it writes them.
 const writeBytes = 128 << 10
+
+// maxHeldBytes limits the first rows that a Writer holds back, to see which INT columns need a sign.
+const maxHeldBytes = 4 << 20
 
 // NewWriter returns a Writer that writes rows with the given columns to w. Call Flush at the end.
 func NewWriter(w io.Writer, fields []column.Field) *Writer {
@@ -143,7 +148,8 @@ func (w *Writer) refuse(start, i int, err error) error {
 func (w *Writer) end() error {
 	w.buf = append(w.buf, '\n')
 	w.rows++
-	if w.rows == DefaultSample {
+	if w.rows == DefaultSample || w.ints != nil && len(w.buf) >= maxHeldBytes {
+		w.signs = w.rows < DefaultSample
 		w.markInts()
 	}
 	if w.ints == nil && len(w.buf) >= writeBytes {
@@ -210,6 +216,8 @@ func (w *Writer) int(i int, v int64) {
 		if f.wide == 0 && v != 0 && v != 1 {
 			f.wide = len(w.buf)
 		}
+	} else if w.signs && (v == 0 || v == 1) {
+		w.buf = append(w.buf, '+')
 	}
 	w.buf = strconv.AppendInt(w.buf, v, 10)
 	w.buf = append(w.buf, '>')
