@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -18,7 +19,6 @@ import (
 	"github.com/eau2db/eau2/internal/files/destination"
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/files/workbook"
-	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/system/tempfile"
 )
 
@@ -28,7 +28,8 @@ import (
 func (r *Result) Export(ctx context.Context, st *syntax.Copy, encoded *EncodedFile, threads int) (*Result, error) {
 	path := objstore.Parse(st.Path.Name).String()
 	e := &exporter{Result: r, copy: st, options: st.Options}
-	e.options.Threads = task.NewTeam(ctx, threads)
+	e.memory = limitExport(ctx, exec.MemoryOf(ctx, nil), st.Format, &e.options, threads)
+	defer e.memory.release()
 	var err error
 	if encoded != nil && r.Affected > 0 {
 		err = e.commit(encoded)
@@ -76,6 +77,7 @@ type exporter struct {
 	*Result
 	copy    *syntax.Copy
 	options format.Options
+	memory  *exportMemory
 	rest    *vector.Batch // the rows that are read, but not written
 	files   []string      // what follows the path in the name of each file
 }
@@ -168,7 +170,7 @@ func otherSheet(ctx context.Context, path, sheet string) string {
 // writeFile writes the batches that next returns, which lack the keys of partitions.
 func (e *exporter) writeFile(f io.Writer, o format.Options, next func() (*vector.Batch, error)) error {
 	b := bufio.NewWriterSize(f, 64<<10)
-	if _, err := e.copy.Format.Copy(b, e.Columns[len(e.copy.PartitionBy):], o, next); err != nil {
+	if _, err := e.copy.Format.Copy(b, e.Columns[len(e.copy.PartitionBy):], o, e.memory.counting(next)); err != nil {
 		return err
 	}
 	return b.Flush()

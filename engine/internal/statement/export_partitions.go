@@ -14,6 +14,8 @@ import (
 	"strings"
 	"sync"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -82,14 +84,20 @@ type partitions struct {
 	create createFile
 	dir    string // the directory of the last file
 	number int    // the number for the next file in dir
+
+	// ending limits the bytes of the files that have all their rows, but are not complete.
+	ending     *semaphore.Weighted
+	mostEnding int64
 }
 
 // write writes all files. While the rows of one are read, earlier ones are completed, up to a
-// number of open files.
+// number of open files and a share of the budget.
 func (p *partitions) write(files int) error {
 	defer p.options.Join()
 	g, ctx := task.WithContext(context.Background())
 	g.SetLimit(files)
+	p.mostEnding = cmp.Or(p.options.Budget/8, math.MaxInt64)
+	p.ending = semaphore.NewWeighted(p.mostEnding)
 	p.rest, _ = p.take()
 	needsFile := p.copy.PartitionBy == nil && !p.copy.SkipsEmpty
 	for ; ctx.Err() == nil && (p.rest != nil || needsFile); needsFile = false {
@@ -120,12 +128,16 @@ func (p *partitions) writeOne(o format.Options, hasRead func()) error {
 		return withoutPath(err)
 	}
 	room := cmp.Or(p.copy.RowsPerFile, math.MaxInt64)
+	bytes, taken := int64(0), int64(0)
+	defer func() { p.ending.Release(taken) }()
 	err = p.writeFile(f, o, func() (*vector.Batch, error) {
 		b, err := p.next(values, room)
 		if b == nil {
+			taken = min(bytes, p.mostEnding)
+			_ = p.ending.Acquire(context.Background(), taken) // the other files need nothing to end
 			hasRead()
 		} else {
-			room -= int64(b.Len())
+			room, bytes = room-int64(b.Len()), bytes+b.Bytes()
 		}
 		return b, err
 	})

@@ -80,6 +80,7 @@ type shareEncoder struct {
 	head    placedBatch // the next rows; its Batch is nil after the last
 	block   []byte      // is not full yet
 	blocks  chan []byte
+	buffers *exportMemory
 }
 
 // serveEncode encodes this node's share of the rows of a COPY.
@@ -97,8 +98,10 @@ func (c *Core) serveEncode(ctx context.Context, request []byte, out func([]byte)
 	defer end()
 	g, ctx := task.WithContext(ctx)
 	e := &shareEncoder{ctx: ctx, format: f, columns: schema.Columns, options: q.Options}
-	e.options.Kinds, e.options.Threads = schema.Kinds, task.NewTeam(ctx, q.Quota.Caps.LimitThreads(c.Runner.Threads))
+	e.options.Kinds = schema.Kinds
 	e.memory = c.Memory.Of(q.Quota).Capped(q.Quota.Caps).For(ctx)
+	e.buffers = limitExport(ctx, e.memory, f, &e.options, q.Quota.Caps.LimitThreads(c.Runner.Threads))
+	defer e.buffers.release()
 	e.batches = make(chan placedBatch)
 	e.blocks = make(chan []byte, min(e.memory.Limit()/8, maxEncodedAhead)/load.BlockBytes)
 	p := resultPlan{schema: schema, wide: q.Wide, highs: q.Highs, numerics: q.Numerics, staysWide: q.StaysWide}
@@ -193,7 +196,7 @@ func (e *shareEncoder) encodePart(position uint64, place partPlace, next func() 
 	if err := e.queue(cluster.Encode(encodeNote{Position: position, Place: place})); err != nil {
 		return err
 	}
-	part, err := e.format.CopyPart(e, e.columns, e.options, place == onlyFirst, next)
+	part, err := e.format.CopyPart(e, e.columns, e.options, place == onlyFirst, e.buffers.counting(next))
 	if err == nil && e.block != nil {
 		err = e.endBlock()
 	}

@@ -1,7 +1,9 @@
 package format
 
 import (
+	"cmp"
 	"io"
+	"math"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
@@ -16,6 +18,7 @@ type arrowWriter struct {
 	columns   []column.Field
 	schema    *arrow.Schema
 	converter *Converter
+	text      int64 // of all columns in a record
 }
 
 func newArrow(w io.Writer, columns []column.Field, o Options) (Writer, error) {
@@ -25,13 +28,18 @@ func newArrow(w io.Writer, columns []column.Field, o Options) (Writer, error) {
 	for i := range fields {
 		fields[i].Metadata = o.metadata(i)
 	}
-	return arrowWriter{arrowipc.NewFileWriter(w, arrow.NewSchema(fields, nil)), columns, schema, &o.Converter}, nil
+	file, text := arrowipc.NewFileWriter(w, arrow.NewSchema(fields, nil)), cmp.Or(o.Budget/16, math.MaxInt64)
+	return arrowWriter{file, columns, schema, &o.Converter, text}, nil
 }
 
 func (w arrowWriter) Write(b *vector.Batch) error {
 	if err := w.converter.NarrowBatch(w.columns, b); err != nil {
 		return err
 	}
+	return b.InPlainParts(w.text, w.writeRecords)
+}
+
+func (w arrowWriter) writeRecords(b *vector.Batch) error {
 	for {
 		r, n := w.converter.ArrowRecord(w.schema, b, ArrowText)
 		err := w.Writer.Write(r.Columns())

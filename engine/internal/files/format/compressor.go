@@ -16,11 +16,11 @@ import (
 )
 
 // compress returns a writer that compresses what it writes to w. It must be closed.
-func compress(w io.Writer, compression string) io.WriteCloser {
-	if compression != "gzip" && compression != "zstd" {
+func compress(w io.Writer, o Options) io.WriteCloser {
+	if !isCompressed(o.Compression) {
 		return plain{w}
 	}
-	return &compressor{w: w, isGzip: compression == "gzip", current: new(compressedBlock)}
+	return &compressor{w: w, isGzip: o.Compression == "gzip", block: int(o.bufferBytes()), current: new(compressedBlock)}
 }
 
 // plain is a writer with a Close that does nothing.
@@ -33,6 +33,7 @@ func (plain) Close() error { return nil }
 type compressor struct {
 	w       io.Writer
 	isGzip  bool
+	block   int // the text of a block
 	team    *task.Team
 	part    *Part // gets the size and the sum, if the text is only a part of a file
 	begun   bool  // a block has ended
@@ -43,9 +44,6 @@ type compressor struct {
 	err     error
 }
 
-// compressedBytes is the text of a block.
-const compressedBytes = 4 << 20
-
 type compressedBlock struct {
 	text, packed []byte
 	packing      task.Group
@@ -53,9 +51,9 @@ type compressedBlock struct {
 
 func (c *compressor) Write(b []byte) (n int, _ error) {
 	for n < len(b) && c.err == nil {
-		part := b[n:min(len(b), n+compressedBytes-len(c.current.text))]
+		part := b[n:min(len(b), n+c.block-len(c.current.text))]
 		c.current.text, n = append(c.current.text, part...), n+len(part)
-		if len(c.current.text) < compressedBytes {
+		if len(c.current.text) < c.block {
 			break
 		}
 		c.endBlock(false)

@@ -24,11 +24,12 @@ func TestCompressedBlocksMakeOneText(t *testing.T) {
 			return io.ReadAll(r)
 		},
 	}
+	compressedBytes := int(new(Options).bufferBytes())
 	text := bytes.Repeat([]byte("a line\n"), compressedBytes/2)
 	for name, read := range readers {
 		for _, size := range []int{0, compressedBytes, len(text)} {
 			var b bytes.Buffer
-			w := compress(&b, name)
+			w := compress(&b, Options{Compression: name})
 			_, err := w.Write(text[:size])
 			if err = errors.Join(err, w.Close()); err != nil {
 				t.Fatal(err)
@@ -37,7 +38,7 @@ func TestCompressedBlocksMakeOneText(t *testing.T) {
 				t.Errorf("%s: %d bytes of %d, %v", name, len(got), size, err)
 			}
 		}
-		if err := compress(&limited{}, name).Close(); !errors.Is(err, io.ErrShortWrite) {
+		if err := compress(&limited{}, Options{Compression: name}).Close(); !errors.Is(err, io.ErrShortWrite) {
 			t.Errorf("%s: error %v of the output", name, err)
 		}
 	}

@@ -41,6 +41,9 @@ type Options struct {
 	Macros bool
 	// Threads limits the goroutines that encode and compress.
 	Threads *task.Team `json:"-"`
+	// Budget is the memory of the statement, of which buffers and row groups take a share. 0 is no
+	// limit.
+	Budget int64 `json:"-"`
 	// Converter has the kinds of the columns, and says which of them arrow and parquet convert. json
 	// and jsonl write nested values without quotes.
 	Converter
@@ -138,7 +141,7 @@ func (f *Format) copy(
 	file := &meter{Writer: w}
 	w = file
 	if f.Open == nil { // the others compress their parts
-		packed := compress(w, o.Compression)
+		packed := compress(w, o)
 		if c, ok := packed.(*compressor); ok {
 			c.team, c.part = o.Threads, part
 		}
@@ -170,7 +173,7 @@ func (f *Format) copy(
 			break
 		}
 		if t, ok := fw.(*text); ok && t.begun && o.FileBytes == 0 {
-			more, err := t.writeAll(o.Threads, next)
+			more, err := t.writeAll(o.Threads, o.bufferBytes(), next)
 			if err != nil {
 				return rows + more, err
 			}

@@ -38,7 +38,7 @@ func newParquet(w io.Writer, fields []column.Field, o Options) (Writer, error) {
 		}
 	}
 	p := parquet.NewWriter(w, columns)
-	p.LimitThreads(o.Threads)
+	p.Limit(o.Threads, o.Budget)
 	p.Compress(o.Compression)
 	if err := p.Configure(o.Parquet); err != nil {
 		p.Abort()

@@ -91,7 +91,7 @@ type Joiner struct {
 func (f *Format) NewJoiner(out func([]byte) error, columns []column.Field, o Options) (_ *Joiner, err error) {
 	j := &Joiner{out: out, packed: plain{cloningWriter(out)}, converter: o.Converter, opening: f.OpeningRows()}
 	if f.Open == nil {
-		j.packed = compress(j.packed, o.Compression)
+		j.packed = compress(j.packed, o)
 	}
 	j.frame, err = f.NewWriter(j.packed, columns, o)
 	return j, err

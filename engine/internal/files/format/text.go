@@ -88,7 +88,7 @@ type textPart struct {
 
 const (
 	partBytes = 1 << 20 // text of a batch that is made in advance, beyond twice its own size
-	partsRoom = 4 << 20 // bytes of the batches that wait or are written, for each thread
+	keptBytes = 4 << 20 // the largest buffer that is reused
 )
 
 var partBuffers = sync.Pool{New: func() any { return new([]byte) }}
@@ -110,10 +110,10 @@ func (t *text) part(formatting *sync.WaitGroup, team *task.Team, b *vector.Batch
 }
 
 // writeAll writes the batches that next returns. The text of several is made at the same time.
-// There must have been a row before them.
-func (t *text) writeAll(team *task.Team, next func() (*vector.Batch, error)) (rows int64, err error) {
+// There must have been a row before them. each is the bytes of batches that may wait for a thread.
+func (t *text) writeAll(team *task.Team, each int64, next func() (*vector.Batch, error)) (rows int64, err error) {
 	threads := team.Threads()
-	most := int64(partsRoom * (threads + 1))
+	most := each * int64(threads+1)
 	parts, room := make(chan *textPart, 4*threads), semaphore.NewWeighted(most)
 	g, ctx := task.WithContext(context.Background()) // ends when the output fails
 	g.Go(func() error { return t.writeParts(parts, room) })
@@ -148,7 +148,7 @@ func (t *text) writeParts(parts <-chan *textPart, room *semaphore.Weighted) erro
 		if _, err := t.w.Write(*p.b); err != nil {
 			return err
 		}
-		if cap(*p.b) <= partsRoom {
+		if cap(*p.b) <= keptBytes {
 			partBuffers.Put(p.b)
 		}
 		if err := t.write(p.columns, p.made, p.rows); err != nil {

@@ -20,7 +20,8 @@ type encoder struct {
 	isJSON bool   // the strings should be JSON, and have been so far
 	stored int    // the next pages that are not worth compressing
 
-	expected int // rows of a full chunk
+	expected  int // rows of a full chunk
+	dictBytes int // the largest dictionary of strings; 0 is maxDictBytes
 
 	zstdLevel int
 
@@ -63,6 +64,9 @@ func newEncoder(l *leaf, c codec) *encoder {
 	return e
 }
 
+// keptBytes is the largest buffer that an encoder leaves to a later one.
+const keptBytes = 32 << 20
+
 // release gives the buffers of a finished encoder to a later one.
 func (e *encoder) release() {
 	kind := e.leaf.kind
@@ -70,7 +74,7 @@ func (e *encoder) release() {
 		pages: e.pages[:0], levels: e.levels, dict: e.dict,
 		codes: e.codes[:0], ints: e.ints[:0], floats: e.floats[:0], plain: e.plain[:0],
 	}
-	if max(cap(e.pages), cap(e.plain)) <= pendingBytes {
+	if max(cap(e.pages), cap(e.plain)) <= keptBytes {
 		encoders[kind].Put(e)
 	}
 }

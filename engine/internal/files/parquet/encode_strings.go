@@ -1,6 +1,7 @@
 package parquet
 
 import (
+	"cmp"
 	"encoding/binary"
 	"slices"
 
@@ -39,7 +40,7 @@ func (e *encoder) addStrings(v *vector.Vec) {
 	}
 	rows := len(e.codes)
 	failsTrial := before < trialRows && rows >= trialRows && d.len() > rows-rows/10
-	if failsTrial || d.len() > maxDictStrings || len(d.page) > maxDictBytes {
+	if failsTrial || d.len() > maxDictStrings || len(d.page) > cmp.Or(e.dictBytes, maxDictBytes) {
 		e.endDictionary(2*d.len() < rows)
 	}
 }

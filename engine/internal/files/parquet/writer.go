@@ -14,14 +14,35 @@ import (
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
-// A row group ends when it has its number of rows, or when its values take groupBytes.
+// groupBytes limits the values of a row group, whatever the budget.
 const groupBytes = 128 << 20
 
-// These limits are for each thread. One stripe or row group may be larger.
-const (
-	waitingBytes = 8 << 20  // limits the stripes that are not encoded yet
-	pendingBytes = 32 << 20 // limits the values of the row groups that are complete, but not written
-)
+// writerLimits are the bytes of values that a Writer may hold.
+type writerLimits struct {
+	group int // a row group ends when it has so many, or its number of rows
+	dict  int // a dictionary of strings, which may become one page, and is then copied several times
+	batch int // a larger batch is cut into parts
+
+	// These are for each thread. One stripe or row group may be larger.
+	waiting int // the stripes that are not encoded yet
+	pending int // the row groups that are complete, but not written
+}
+
+// limitsFor returns the limits for a budget. 0 is no limit.
+func limitsFor(budget int64) writerLimits {
+	share := func(divisor, least, most int64) int { return int(min(max(cmp.Or(budget/divisor, most), least), most)) }
+	return writerLimits{
+		group: share(8, 16<<20, groupBytes), batch: share(32, stripeBytes, groupBytes),
+		dict:    share(32, 2<<20, maxDictBytes),
+		waiting: share(32, stripeBytes, 8<<20), pending: share(8, stripeBytes, 32<<20),
+	}
+}
+
+// WriterBytes returns about the memory that a Writer takes for each thread, within a budget.
+func WriterBytes(budget int64) int64 {
+	l := limitsFor(budget)
+	return int64(l.waiting + l.pending)
+}
 
 // Writer writes a file. Each column of each row group is converted and encoded by a goroutine of
 // its own while the rows arrive, and the row groups are written in order. A Writer must be closed
@@ -38,6 +59,7 @@ type Writer struct {
 	pending []*pendingGroup // complete row groups that are not written yet
 	begun   int             // row groups
 	threads int
+	limits  writerLimits
 	team    *task.Team
 	room    *semaphore.Weighted // limits the bytes of waiting stripes
 	tasks   *task.Group
@@ -56,7 +78,7 @@ type Writer struct {
 func NewWriter(out io.Writer, columns []Column) *Writer {
 	w := &Writer{w: out, columns: columns, codec: snappyCodec, groupRows: column.ChunkRows}
 	w.json, w.firstLeaf = map[int]bool{}, []int{0}
-	w.LimitThreads(nil)
+	w.Limit(nil, 0)
 	w.ctx, w.cancel = context.WithCancel(context.Background())
 	w.tasks, w.ctx = task.WithContext(w.ctx)
 	for _, c := range columns {
@@ -69,10 +91,11 @@ func NewWriter(out io.Writer, columns []Column) *Writer {
 	return w
 }
 
-// LimitThreads makes the encoders use the threads of a team. Call it before the first Write.
-func (w *Writer) LimitThreads(team *task.Team) {
-	w.team, w.threads = team, team.Threads()
-	w.room = semaphore.NewWeighted(int64(waitingBytes * w.threads))
+// Limit makes the encoders use the threads of a team, and a share of a budget unless that is 0.
+// Call it before the first Write.
+func (w *Writer) Limit(team *task.Team, budget int64) {
+	w.team, w.threads, w.limits = team, team.Threads(), limitsFor(budget)
+	w.room = semaphore.NewWeighted(int64(w.limits.waiting * w.threads))
 }
 
 // Compress chooses zstd, gzip, lz4 or none as the compression instead of snappy.
@@ -92,7 +115,7 @@ func (w *Writer) Compress(compression string) {
 // Write adds rows. They must not change until the Writer is closed.
 func (w *Writer) Write(b *vector.Batch) error {
 	rows, bytes := b.Len(), sizeOf(b)
-	if bytes > groupBytes && rows > 1 {
+	if bytes > w.limits.batch && rows > 1 {
 		return cmp.Or(w.Write(b.Part(0, rows/2)), w.Write(b.Part(rows/2, rows)))
 	}
 	for lo := 0; lo < rows && w.ctx.Err() == nil; {
@@ -101,13 +124,13 @@ func (w *Writer) Write(b *vector.Batch) error {
 				"a file can have %d row groups: choose a larger ROW_GROUP_SIZE", maxChunks)
 		}
 		if w.current == nil {
-			w.current, w.begun = w.beginGroup(min(w.groupRows, rows*(groupBytes/max(bytes, 1)+1))), w.begun+1
+			w.current, w.begun = w.beginGroup(min(w.groupRows, rows*(w.limits.group/max(bytes, 1)+1))), w.begun+1
 		}
 		g := w.current
 		n := min(rows-lo, w.groupRows-g.rows, vector.Size)
 		g.add(piece{b, lo, lo + n}, bytes*n/rows)
 		lo += n
-		if g.rows == w.groupRows || g.bytes >= min(groupBytes, cmp.Or(w.options.GroupBytes, groupBytes)) {
+		if g.rows == w.groupRows || g.bytes >= min(w.limits.group, cmp.Or(w.options.GroupBytes, groupBytes)) {
 			w.endGroup()
 		}
 	}
@@ -142,7 +165,7 @@ func (w *Writer) endGroup() {
 	for _, g := range w.pending {
 		bytes += g.bytes
 	}
-	for len(w.pending) > w.threads || bytes > pendingBytes*w.threads && len(w.pending) > 1 {
+	for len(w.pending) > w.threads || bytes > w.limits.pending*w.threads && len(w.pending) > 1 {
 		w.await(w.pending[0].written)
 		bytes, w.pending = bytes-w.pending[0].bytes, w.pending[1:]
 	}

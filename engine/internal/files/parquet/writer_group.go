@@ -41,6 +41,7 @@ func (w *Writer) beginGroup(rows int) *pendingGroup {
 	for i := range w.leaves {
 		g.encoders[i] = newEncoder(&w.leaves[i], w.codec)
 		g.encoders[i].expected, g.encoders[i].zstdLevel = min(rows, column.ChunkRows), w.options.Level
+		g.encoders[i].dictBytes = w.limits.dict
 	}
 	for col, c := range w.columns {
 		convert := func(b *vector.Batch) Typed { return Plain(b.Col(0)) }
@@ -71,7 +72,7 @@ func (g *pendingGroup) add(p piece, bytes int) {
 // send passes the current stripe to all columns, when there is room for it.
 func (g *pendingGroup) send() {
 	s := g.stripe
-	g.stripe, s.bytes = new(stripe), min(s.bytes, waitingBytes*g.w.threads)
+	g.stripe, s.bytes = new(stripe), min(s.bytes, g.w.limits.waiting*g.w.threads)
 	if g.w.room.Acquire(g.w.ctx, int64(s.bytes)) != nil {
 		return // the Writer has failed
 	}
