@@ -80,26 +80,94 @@ func plainStrings(a *column.Array, lo, hi int) *column.Array {
 	return plain
 }
 
-// decodeColumn reads what encodeColumn wrote, which must have a type and a number of rows.
-func decodeColumn(content []byte, typ column.Type, rows int) (_ *column.Array, err error) {
+// splitFile returns the dictionary in the file of a column, which may be nil, and its array's frame.
+func splitFile(content []byte) (dict *column.Dict, frame []byte, err error) {
 	r := codec.Reader{B: content}
-	var dict *column.Dict
 	if frame := r.Bytes(); len(frame) > 0 {
 		if dict, err = column.ReadDict(slices.Clone(frame)); err != nil { // the copy is aligned
-			return nil, err
+			return nil, nil, err
 		}
 	}
 	zeros := min(padding(len(content)-len(r.B)), len(r.B))
-	a, err := column.ReadArray(r.B[zeros:], dict)
-	switch {
-	case err != nil:
+	return dict, r.B[zeros:], nil
+}
+
+// decodeColumn reads what encodeColumn wrote, which must have a type and a number of rows.
+func decodeColumn(content []byte, typ column.Type, rows int) (*column.Array, error) {
+	dict, frame, err := splitFile(content)
+	if err != nil {
 		return nil, err
+	}
+	a, err := column.ReadArray(frame, dict)
+	if err != nil {
+		return nil, err
+	}
+	return checked(a, typ, rows)
+}
+
+// checked returns a, unless it is not what a file with a type and a number of rows can have.
+func checked(a *column.Array, typ column.Type, rows int) (*column.Array, error) {
+	switch {
 	case a.Type != typ || a.N != rows:
 		return nil, fmt.Errorf("%w: it has %d rows of %v, not %d of %v", column.ErrCorrupt, a.N, a.Type, rows, typ)
 	case a.Layout.IsNested() || slices.ContainsFunc(a.F64, isNotFinite):
 		return nil, fmt.Errorf("%w: no backup has such values", column.ErrCorrupt)
 	}
 	return a, nil
+}
+
+// columnRanges reads the file of a column in ranges of rows.
+type columnRanges struct {
+	typ    column.Type
+	dict   *column.Dict
+	packed *column.Packed // nil if the file is not packed
+	whole  *column.Array  // nil if it is
+}
+
+// openRanges is decodeColumn for ranges.
+func openRanges(content []byte, typ column.Type, rows int) (*columnRanges, error) {
+	dict, frame, err := splitFile(content)
+	if err != nil {
+		return nil, err
+	}
+	c := &columnRanges{typ: typ, dict: dict}
+	if !column.IsPacked(frame) || column.IsNestedFrame(frame) {
+		c.whole, err = decodeColumn(content, typ, rows)
+		return c, err
+	}
+	if c.packed, err = column.OpenPacked(frame); err == nil && c.packed.Len() != rows {
+		err = fmt.Errorf("%w: it has %d rows, not %d", column.ErrCorrupt, c.packed.Len(), rows)
+	}
+	return c, err
+}
+
+// size returns about the memory of n rows from lo on.
+func (c *columnRanges) size(lo, n int) int64 {
+	if c.packed != nil {
+		return c.packed.Size(lo, n)
+	}
+	if c.whole.Layout == column.Plain {
+		return c.whole.Weight(lo, lo+n)
+	}
+	return c.whole.Size() * int64(n) / int64(max(c.whole.N, 1))
+}
+
+// read returns n rows from lo on. It is fast if these ascend.
+func (c *columnRanges) read(lo, n int) (*column.Array, error) {
+	if c.packed == nil {
+		return c.whole.Slice(lo, n), nil
+	}
+	a, err := c.packed.Array(lo, n, c.dict, c.packed)
+	if err != nil {
+		return nil, err
+	}
+	return checked(a, c.typ, n)
+}
+
+func (c *columnRanges) close() {
+	if c.packed != nil {
+		c.packed.Close()
+	}
 }
 
 func isNotFinite(f float64) bool { return math.IsNaN(f) || math.IsInf(f, 0) }

@@ -91,10 +91,13 @@ func (p *testPlace) backUp(table floatTable) []storedColumn {
 	p.must(err)
 	defer r.Close()
 	same := func(a, b float64) bool { return math.Float64bits(a) == math.Float64bits(b) }
+	var got floatTable
+	p.must(r.Rows(p.t.Context(), r.Objects[0], func(arrays []*column.Array) error {
+		got = append(got, arrays[0].F64)
+		return nil
+	}))
 	for seq, want := range table {
-		arrays, err := r.Chunk(p.t.Context(), r.Objects[0], seq)
-		p.must(err)
-		if !slices.EqualFunc(arrays[0].F64, want, same) {
+		if !slices.EqualFunc(got[seq], want, same) {
 			p.t.Fatalf("chunk %d has other values", seq)
 		}
 	}

@@ -86,6 +86,19 @@ func (d *directory) chunk(ctx context.Context, o Object, seq int) ([][]byte, err
 	})
 }
 
+// rows is Reader.Rows without the files of whole chunks.
+func (d *directory) rows(ctx context.Context, o Object, f func([]*column.Array) error) error {
+	return EachPart(cluster.Once(ctx), d.tables[o.Name], func(read ReadColumn) error {
+		return passColumns(o, f, func(col int) (*column.Array, error) {
+			a, err := read(col)
+			if errors.Is(err, column.ErrCorrupt) {
+				return nil, &skippable{err}
+			}
+			return a, err
+		})
+	})
+}
+
 func (d *directory) Close() {
 	for _, t := range d.tables {
 		t.Release()

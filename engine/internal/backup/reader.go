@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -90,19 +91,68 @@ func (r *Reader) warnOfLostIndexes(ctx context.Context, p *Place, latest string)
 // Close releases r.
 func (r *Reader) Close() { r.source.Close() }
 
-// Chunk returns the arrays of a chunk, each with a dictionary of its own.
-func (r *Reader) Chunk(ctx context.Context, o Object, seq int) ([]*column.Array, error) {
-	files, err := r.source.chunk(ctx, o, seq)
-	if err != nil {
-		return nil, err
+// Rows passes the chunks of o to f, or parts of those that are too large for the memory. Each array
+// has a dictionary of its own.
+func (r *Reader) Rows(ctx context.Context, o Object, f func([]*column.Array) error) error {
+	if d, ok := r.source.(*directory); ok && len(o.Chunks) > 0 && HasLargeChunks(ctx, d.tables[o.Name]) {
+		return d.rows(ctx, o, f)
 	}
-	arrays := make([]*column.Array, len(files))
-	for col, c := range o.Schema.Columns {
-		if arrays[col], err = decodeColumn(files[col], c.Type, o.Chunks[seq].Rows); err != nil {
-			return nil, inColumn(o, col, err)
+	for seq, chunk := range o.Chunks {
+		files, err := r.source.chunk(ctx, o, seq)
+		if err == nil {
+			err = decodeChunk(ctx, o, chunk.Rows, files, f)
+		}
+		if err != nil {
+			return err
 		}
 	}
-	return arrays, nil
+	return nil
+}
+
+// decodeChunk is Rows for the files of one chunk.
+func decodeChunk(ctx context.Context, o Object, rows int, files [][]byte, f func([]*column.Array) error) error {
+	columns := make([]*columnRanges, len(files))
+	for col, c := range o.Schema.Columns {
+		ranges, err := openRanges(files[col], c.Type, rows)
+		if err != nil {
+			return inColumn(o, col, err)
+		}
+		defer ranges.close()
+		columns[col] = ranges
+	}
+	for lo := 0; lo < rows; {
+		n, size := fit(rows-lo, partBytes(ctx), func(n int) (size int64) {
+			for _, c := range columns {
+				size += c.size(lo, n)
+			}
+			return size
+		})
+		release := reserve(ctx, size)
+		err := passColumns(o, f, func(col int) (*column.Array, error) {
+			a, err := columns[col].read(lo, n)
+			if err != nil {
+				return nil, inColumn(o, col, err)
+			}
+			return a, nil
+		})
+		release()
+		if err != nil {
+			return err
+		}
+		lo += n
+	}
+	return nil
+}
+
+// passColumns reads all columns of o, and passes them to f.
+func passColumns(o Object, f func([]*column.Array) error, read ReadColumn) (err error) {
+	arrays := make([]*column.Array, len(o.Schema.Columns))
+	for col := range arrays {
+		if arrays[col], err = read(col); err != nil {
+			return err
+		}
+	}
+	return f(arrays)
 }
 
 // CheckDefinitions returns an error if one of the Objects has Damage.
@@ -138,13 +188,11 @@ func (r *Reader) SkipDamaged(ctx context.Context, progress Progress) error {
 
 // check reads and decodes the rows of o.
 func (r *Reader) check(ctx context.Context, o Object, progress Progress) error {
-	for seq, chunk := range o.Chunks {
-		if _, err := r.Chunk(ctx, o, seq); err != nil {
-			return err
-		}
-		progress(chunk.Rows)
-	}
-	return o.Damage
+	err := r.Rows(ctx, o, func(arrays []*column.Array) error {
+		progress(arrays[0].N)
+		return nil
+	})
+	return cmp.Or(err, o.Damage)
 }
 
 func inColumn(o Object, col int, err error) error {

@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -144,23 +146,33 @@ func (w *Writer) addChunks(ctx context.Context, g *task.Group, o *Object, t Tabl
 			return err
 		}
 	}
-	for seq := range t.Chunks() {
+	limit := partBytes(ctx)
+	room := semaphore.NewWeighted(limit) // for the arrays that are being encoded
+	return EachPart(ctx, t, func(read ReadColumn) error {
 		if err := w.renewMarker(ctx); err != nil {
 			return err
 		}
 		files, rows := make([]storedColumn, len(columns)), 0
 		for col, c := range columns {
-			a, err := t.Column(ctx, seq, col)
+			a, err := read(col)
 			if err := cmp.Or(err, ctx.Err()); err != nil {
 				return err
 			}
 			rows = a.N
-			g.Go(c.job(ctx, a, &files[col]))
+			size := min(a.Size(), limit)
+			if err := room.Acquire(ctx, size); err != nil {
+				return err
+			}
+			job := c.job(ctx, a, &files[col])
+			g.Go(func() error {
+				defer room.Release(size)
+				return job()
+			})
 		}
 		o.Chunks = append(o.Chunks, Chunk{rows, files})
 		w.progress(rows)
-	}
-	return nil
+		return nil
+	})
 }
 
 // find returns a column of the place with the values of the file f, if there is one.

@@ -297,7 +297,7 @@ func (b *fullBackup) copy(ctx context.Context, snapshot StoredTables, name strin
 }
 
 // copyRows copies a table. One from the log gets new dictionaries and statistics, without the
-// values of deleted rows.
+// values of deleted rows, and so does one whose chunks are cut.
 func (b *fullBackup) copyRows(ctx context.Context, name string, from backup.Table) error {
 	w, err := b.to.Create(ctx, name)
 	if err != nil {
@@ -306,23 +306,25 @@ func (b *fullBackup) copyRows(ctx context.Context, name string, from backup.Tabl
 	defer w.Abort()
 	w.Declare(from.Declared())
 	w.Define(from.Schema())
+	rebuilds := from.Logged() || backup.HasLargeChunks(ctx, from)
 	dicts, fresh := make([]*column.Dict, len(from.Fields())), make([]*column.DictBuilder, len(from.Fields()))
 	for col, f := range from.Fields() {
 		if dicts[col], err = from.Dict(ctx, col); err != nil {
 			return err
 		}
-		if from.Logged() && f.Type == column.String {
+		if rebuilds && f.Type == column.String {
 			fresh[col] = column.NewDictBuilder(0)
 		}
 	}
-	for chunk := range from.Chunks() {
+	chunk := 0
+	err = backup.EachPart(ctx, from, func(read backup.ReadColumn) (err error) {
 		arrays := make([]*column.Array, len(dicts))
 		for col := range arrays {
-			if arrays[col], err = from.Column(ctx, chunk, col); err != nil {
+			if arrays[col], err = read(col); err != nil {
 				return err
 			}
 			a := arrays[col]
-			if from.Logged() {
+			if rebuilds {
 				to := column.NewBuilder(a.Type, fresh[col]).FindTimes(w.Kinds().At(col).Of)
 				to.AppendArray(a, 0, a.N)
 				arrays[col] = to.Finish()
@@ -333,6 +335,11 @@ func (b *fullBackup) copyRows(ctx context.Context, name string, from backup.Tabl
 		}
 		b.Rows += int64(arrays[0].N)
 		b.progress(arrays[0].N)
+		chunk++
+		return nil
+	})
+	if err != nil {
+		return err
 	}
 	for col, d := range fresh {
 		if d != nil {

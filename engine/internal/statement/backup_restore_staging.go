@@ -38,14 +38,12 @@ func (r *restorer) stageTable(from *backup.Reader, o restoredObject, progress ba
 	}
 	t := newStagingTable(w, o.Schema, exec.MemoryOf(ctx, core.Memory))
 	defer t.close()
-	for seq, chunk := range o.Chunks {
-		arrays, err := from.Chunk(ctx, o.original, seq)
-		if err != nil {
-			return err
-		} else if err := t.write(ctx, seq, arrays); err != nil {
-			return err
-		}
-		progress(chunk.Rows)
+	err = from.Rows(ctx, o.original, func(arrays []*column.Array) error {
+		defer progress(arrays[0].N)
+		return t.write(ctx, arrays)
+	})
+	if err != nil {
+		return err
 	}
 	return t.commit(ctx, o.Fields())
 }
@@ -54,6 +52,7 @@ func (r *restorer) stageTable(from *backup.Reader, o restoredObject, progress ba
 // the next backup finds their files.
 type stagingTable struct {
 	w          *cluster.Writer
+	chunks     int
 	dicts      []*column.DictBuilder
 	dictMemory *budget.Share
 }
@@ -77,14 +76,15 @@ func newStagingTable(w *cluster.Writer, schema *cluster.Schema, memory *exec.Mem
 }
 
 // write overwrites arrays.
-func (t *stagingTable) write(ctx context.Context, seq int, arrays []*column.Array) error {
+func (t *stagingTable) write(ctx context.Context, arrays []*column.Array) error {
 	kinds := t.w.Kinds()
 	for col, a := range arrays {
 		b := kinds.At(col).NewBuilder(a.Type, t.dicts[col])
 		b.AppendArray(a, 0, a.N)
 		arrays[col] = b.Finish()
 	}
-	return t.w.WriteNested(ctx, seq, arrays, nil, t.dicts)
+	t.chunks++
+	return t.w.WriteNested(ctx, t.chunks-1, arrays, nil, t.dicts)
 }
 
 func (t *stagingTable) commit(ctx context.Context, fields []column.Field) error {
