@@ -249,7 +249,7 @@ func (p *planner) isSmallTable(f pending, keys []plan.Expr) bool {
 	scan, isScan := f.node.(*plan.Scan)
 	_, isColumn := keys[0].(*plan.Column)
 	return isScan && f.spread && isColumn && isOneInt(keys) && scan.Filter == nil && p.isCheapScan(scan) &&
-		p.prefer(scan.Table.Chunks() <= min(maxSmallChunks, int(p.nodes)/2))
+		p.prefer(scan.Table.Chunks() <= min(maxSmallChunks, int(p.nodes)/2)) && !p.isTooWideToFetch(scan)
 }
 
 // ownRanges partitions a small table without a stage that moves rows: each node reads all of it,

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
+	"github.com/eau2db/eau2/internal/tables/contract"
 )
 
 // joiner places one join, whose build side runs first, unless each node can run all of it.
@@ -135,7 +136,7 @@ func (p *planner) replicable(n plan.Node) bool {
 	}
 	switch n := n.(type) {
 	case *plan.Scan:
-		if n.Table.Rows() > column.ChunkRows || !p.readsRemote(n) {
+		if n.Table.Rows() > column.ChunkRows || !p.readsRemote(n) || p.isTooWideToFetch(n) {
 			return false
 		}
 	case *plan.Join:
@@ -147,6 +148,23 @@ func (p *planner) replicable(n plan.Node) bool {
 		return false
 	}
 	return portable(n) && isRepeatable(n)
+}
+
+// isTooWideToFetch reports whether a node lacks the memory for the columns of a scan, although
+// they have few rows. It would fetch each chunk as a whole. Only the chunks of this node tell.
+func (p *planner) isTooWideToFetch(n *plan.Scan) bool {
+	const harmlessBytes = 16 << 20
+	t, ok := n.Table.(contract.RangeTable)
+	if !ok || p.opt.Memory == 0 {
+		return false
+	}
+	bytes := int64(0)
+	for _, chunk := range n.ChunkList() {
+		for _, col := range n.Cols {
+			bytes += t.CursorSize(chunk, col)
+		}
+	}
+	return bytes > max(p.opt.Memory/8, harmlessBytes)
 }
 
 // replicate returns a copy of n that each node runs over all chunks.
