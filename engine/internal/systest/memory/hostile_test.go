@@ -190,7 +190,7 @@ func TestUnpackedColumnsStayWithinTheBudget(t *testing.T) {
 		"SELECT " + many(16, "c%d") + " FROM t ORDER BY c1, i DESC OFFSET " + fmt.Sprint(rows-1),
 		"SELECT s FROM t WHERE i % 100 = 0 ORDER BY s OFFSET " + fmt.Sprint(rows/100-1),
 	} {
-		if held := heldWhile(func() { RowsOf(t, e, q) }) - before; held > budget+budget/2 {
+		if held := max(heldWhile(func() { RowsOf(t, e, q) }), before) - before; held > budget+budget/2 {
 			t.Errorf("%.60s: %d MB were held", q, held>>20)
 		}
 	}
