@@ -43,7 +43,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	o.partitions = from.Partitions
 	memory := exec.MemoryOf(ctx, l.Runner.Memory)
 	from.Limits = buffers.NewLimits(memory.Limit())
-	from.Limits.Expands = true
+	from.Limits.IsLoad = true
 	r, size, err := from.With(&o.Options).Reader(ctx, in, l.Dir, l.Runner.Memory)
 	if err != nil {
 		return fail(err)
@@ -218,9 +218,12 @@ func (c *columnCopy) runWorkers(ctx context.Context, threads int, memory *exec.M
 		}
 	}
 	var size buffers.Size
-	for _, col := range c.cols {
+	for i, col := range c.cols {
 		own := c.r.ColumnSize(col)
-		own.Kept, own.Scratch = 0, own.Scratch+own.Kept+2*own.Array // the decoder and the builder
+		own.Kept, own.Scratch = 0, own.Scratch+own.Kept+own.Array // all columns use the same decoder
+		if c.dicts[i] != nil {                                    // strings have a builder of their own
+			own.Array *= 2
+		}
 		size = size.Add(own)
 	}
 	each := size.Array + size.Array/2 + size.Scratch // the table packs the arrays

@@ -5,7 +5,7 @@
 // each column, from which a statement derives its number of workers:
 //
 //	limits := buffers.NewLimits(budget)
-//	workers := schedule.Workers(threads, budget, limits.WorkerBytes(size))
+//	workers := limits.Workers(threads, size)
 //
 // A page or a record must be decompressed whole. If it is large, it lies in a mapped temporary
 // file, which all workers share (mapped.go).

@@ -5,12 +5,14 @@ import (
 	"math/bits"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/system/schedule"
 )
 
 // Limits are those for the files of one table. The zero value has none.
 type Limits struct {
-	// Expands says that each row takes the bytes of its string, also if the file has it only once.
-	Expands bool
+	// IsLoad says that the chunks become those of a table. They are then copied and packed, and
+	// each row may take the bytes of its string, also if the file has that only once.
+	IsLoad bool
 	// Remote says that each read of a file is a request to a server.
 	Remote bool
 
@@ -49,9 +51,13 @@ func (l Limits) Parts(sizes []int64) int64 {
 		all, largest = all+size, max(largest, size)
 	}
 	// With shorter columns, reading their pages again for each chunk would take most of the time.
-	const shortColumn, mostOfShort = 128 << 10, 24 << 20
+	const shortColumn = 128 << 10
+	mostOfShort := int64(24 << 20)
+	if l.IsLoad {
+		mostOfShort /= 2
+	}
 	ofChunk := l.share(16, min(max(shortColumn*int64(len(sizes)), 8<<20), mostOfShort))
-	ofColumn := min(l.share(32, 4<<20), column.ChunkText)
+	ofColumn := min(l.share(32, 4<<20), 8*column.ChunkText) // an array holds less than 2 GiB
 	return max(all/ofChunk, largest/ofColumn, 1)
 }
 
@@ -89,3 +95,8 @@ func (s Size) Add(o Size) Size {
 
 // WorkerBytes returns the memory of a worker whose columns together have a size.
 func (l Limits) WorkerBytes(s Size) int64 { return s.Array + min(s.Kept, l.Large()) + s.Scratch }
+
+// Workers returns how many of some threads may read columns that together have a size.
+func (l Limits) Workers(threads int, s Size) int {
+	return schedule.Workers(threads, l.budget, l.WorkerBytes(s))
+}

@@ -90,7 +90,8 @@ func (f *File) timeStats(ctx context.Context, col, workers int) []column.Stats {
 	stats := make([]column.Stats, f.Chunks())
 	var next atomic.Int64
 	g, ctx := task.WithContext(ctx)
-	for range min(exec.Caps{}.LimitThreads(workers), len(stats)) {
+	workers = f.limits.Workers(exec.Caps{}.LimitThreads(workers), f.ColumnSize(col))
+	for range min(workers, len(stats)) {
 		g.Go(func() error {
 			cursor := f.Cursor(ctx)
 			defer cursor.Close()

@@ -68,10 +68,8 @@ func (f *File) cutGroup(ctx context.Context, chunks []chunk, leaves []*node) {
 	group, first := chunks[0].group, len(f.chunks)
 	largeDicts := f.largeDictionaries(group, leaves)
 	profiles, sizes, most := make([]profile, len(leaves)), make([]int64, len(leaves)), make([]int64, len(leaves))
-	var all int64
 	for i, n := range leaves {
 		profiles[i] = f.profileOf(ctx, group, n, largeDicts[n])
-		all += min(f.groups[group].columns[n.leaf].plain, mostBytes)
 	}
 	sizesOf := func(lo, hi int) []int64 {
 		for i, p := range profiles {
@@ -88,14 +86,12 @@ func (f *File) cutGroup(ctx context.Context, chunks []chunk, leaves []*node) {
 			return len(f.chunks) <= maxChunks
 		})
 	}
-	// Workers cannot keep the pages of many large columns, and would decompress them for each chunk.
-	large, parts := f.limits.Large(), len(f.chunks)-first
-	if all > 4*large {
-		large = 2 * usualPage
-	}
+	parts := len(f.chunks) - first
 	for i, n := range leaves {
 		c := &f.groups[group].columns[n.leaf]
 		if parts > len(chunks) {
+			// A page with many chunks is mapped, too, or it might be decompressed for each of them.
+			large := min(max(3*most[i], 2*usualPage), f.limits.Large())
 			c.limited = &limited{large: int(large), largeDict: largeDicts[n]}
 		}
 		f.sizes[n.leaf] = f.sizes[n.leaf].Max(f.sizeOf(n, c, most[i], chunks[0].n*len(chunks)/max(parts, 1), parts))
@@ -133,9 +129,13 @@ func (c *columnChunk) dictionaryBytes() int64 {
 // bytes. parts is the number of chunks of the row group.
 func (f *File) sizeOf(n *node, c *columnChunk, array int64, rows, parts int) buffers.Size {
 	plain, dict := min(max(c.plain, 0), mostBytes), c.dictionaryBytes()
+	large := f.limits.Large()
+	if c.limited != nil {
+		large = int64(c.limited.large)
+	}
 	// The workers share a larger page, as they do its chunks.
-	page := min(max((plain-dict)/int64(max(parts, 1)), min(plain-dict, usualPage)), f.limits.Large())
-	if dict > f.limits.Large() {
+	page := min(max((plain-dict)/int64(max(parts, 1)), min(plain-dict, usualPage)), large)
+	if dict > large {
 		dict = 0
 	}
 	s := buffers.Size{Array: array + array/4, Kept: 2 * dict, Scratch: 2*page + 16*int64(rows)}

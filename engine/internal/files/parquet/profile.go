@@ -42,12 +42,12 @@ func (p profile) before(row int) int64 {
 // profileOf returns the profile of a leaf. A later read reports the errors of its pages.
 func (f *File) profileOf(ctx context.Context, group int, n *node, largeDict bool) profile {
 	c, rows := &f.groups[group].columns[n.leaf], int(f.groups[group].rows)
-	values, expands := min(max(c.values, 0), mostBytes>>16), f.limits.Expands || largeDict
-	bytes, repeatsLong := values*n.bytesOfValue(f.limits.Expands), false
+	values, expands := min(max(c.values, 0), mostBytes>>16), f.limits.IsLoad || largeDict
+	bytes, repeatsLong := values*n.bytesOfValue(f.limits.IsLoad), false
 	if c.kind != byteArrays && n.rep == 0 {
 		return profile{{rows, bytes}}
 	}
-	m := measurer{each: n.bytesOfValue(f.limits.Expands)}
+	m := measurer{each: n.bytesOfValue(f.limits.IsLoad)}
 	m.borrow()
 	defer m.giveBack()
 	defer m.close()
