@@ -5,11 +5,17 @@ import (
 	"errors"
 	"os"
 	"runtime/metrics"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+	"github.com/apache/arrow-go/v18/arrow/memory"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/files/buffers"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
@@ -87,5 +93,28 @@ func TestArrowFilesOfPolars(t *testing.T) {
 		if _, err := openArrow(t.Context(), bytes.NewReader(file[:len(file)-1]), smallLimits()); !errors.Is(err, errArrow) {
 			t.Errorf("%s without its last byte: %v", name, err)
 		}
+	}
+}
+
+func TestBatchesOfAStreamAreLimitedByBytes(t *testing.T) {
+	const rows, length = 200, 100_000
+	texts := array.NewStringBuilder(memory.DefaultAllocator)
+	texts.AppendValues(slices.Repeat([]string{strings.Repeat("x", length)}, rows), nil)
+	schema := arrow.NewSchema([]arrow.Field{{Name: "v", Type: arrow.BinaryTypes.String}}, nil)
+	record := array.NewRecordBatch(schema, []arrow.Array{texts.NewArray()}, rows)
+	all, err := NewArrowBatches(schema, []arrow.RecordBatch{record})
+	if err != nil {
+		t.Fatal(err)
+	}
+	seen := 0
+	err = all.Scan(t.Context(), nil, func(b *vector.Batch) error {
+		if b.Len()*length > ArrowStreamBytes {
+			t.Errorf("a batch has %d rows", b.Len())
+		}
+		seen += b.Len()
+		return nil
+	})
+	if err != nil || seen != rows {
+		t.Errorf("%d rows: %v", seen, err)
 	}
 }

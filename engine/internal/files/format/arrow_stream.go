@@ -26,7 +26,7 @@ type ArrowStream struct {
 	step    int // rows of a batch
 }
 
-// ArrowStreamBytes is about the most text that repeated values give a batch of an ArrowStream.
+// ArrowStreamBytes is about the most text in a batch of an ArrowStream.
 const ArrowStreamBytes = 16 << 20
 
 // NewArrowStream reads the first record.
@@ -75,6 +75,23 @@ func (s *ArrowStream) nextRecord(first bool) error {
 	return nil
 }
 
+// nextRows returns the number of rows of the next batch.
+func (s *ArrowStream) nextRows() int {
+	n := min(s.step, int(s.record.NumRows())-s.row)
+	for ; n > 1; n /= 2 {
+		var bytes int64
+		for _, a := range s.record.Columns() {
+			if arrow.IsBaseBinary(a.DataType().ID()) { // step limits the others
+				bytes += decodedBytes(a, s.row, s.row+n)
+			}
+		}
+		if bytes <= ArrowStreamBytes {
+			break
+		}
+	}
+	return n
+}
+
 // Next returns the next rows, or io.EOF.
 func (s *ArrowStream) Next() (rows *vector.Batch, err error) {
 	err = recovering(func() error {
@@ -86,7 +103,7 @@ func (s *ArrowStream) Next() (rows *vector.Batch, err error) {
 		if s.record == nil {
 			return io.EOF
 		}
-		n, cols := min(s.step, int(s.record.NumRows())-s.row), make([]*vector.Vec, len(s.Columns))
+		n, cols := s.nextRows(), make([]*vector.Vec, len(s.Columns))
 		for i, f := range s.Columns {
 			a := s.record.Column(i)
 			if cols[i] = timeVector(a, s.row, s.row+n); cols[i] != nil {
