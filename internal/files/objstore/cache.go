@@ -14,6 +14,7 @@ import (
 const (
 	extentMemory = 8 << 20 // bytes of extents in memory; further ones go to a temporary file
 	blockBytes   = 1 << 20
+	aheadMemory  = 32 << 20 // bytes that all readers have fetched ahead
 )
 
 // maxBlocks lets each worker cache the block that it reads.
@@ -30,6 +31,7 @@ type cache struct {
 	file    *tempfile.File      // holds the extents that are not in memory; may be nil
 	noDisk  bool                // the file cannot be written
 	blocks  []*block            // the last is the one used last
+	ahead   []*reader           // those that have fetched far ahead; likewise
 	failed  map[string]error    // each file's error, so that a request's retries are not repeated
 }
 
@@ -60,6 +62,7 @@ func cacheOf(ctx context.Context) *cache {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.extents, c.blocks, c.failed = nil, nil, nil
+		c.limitAhead(0)
 		if c.file != nil {
 			_ = c.file.Close() // nothing in it is needed any more
 		}
@@ -158,6 +161,27 @@ func (c *cache) block(file string, at int64, fetch func() ([]byte, error)) *bloc
 	}
 	c.blocks = append(c.blocks, b)
 	return b
+}
+
+// noteAhead notes that r keeps bytes for its next read. A scan of many files would otherwise keep
+// them for each.
+func (c *cache) noteAhead(r *reader) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.ahead = append(slices.DeleteFunc(c.ahead, func(other *reader) bool { return other == r }), r)
+	c.limitAhead(aheadMemory)
+}
+
+// limitAhead lets only the latest readers keep their bytes. c.mu must be held.
+func (c *cache) limitAhead(room int) {
+	first := len(c.ahead)
+	for ; first > 0 && room > 0; first-- {
+		room -= len(c.ahead[first-1].last.Load().bytes)
+	}
+	for _, r := range c.ahead[:first] {
+		r.last.Store(&fetched{})
+	}
+	c.ahead = slices.Delete(c.ahead, 0, first)
 }
 
 // fetch reads from the server, unless that has failed before.

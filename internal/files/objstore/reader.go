@@ -101,6 +101,9 @@ func (r *reader) readAhead(ctx context.Context, c *cache, p []byte, at int64) er
 		c.put(r.key, 0, b)
 	} else if at+int64(len(p)) < r.Size {
 		r.last.Store(&fetched{start, b})
+		if len(b) > minFetch {
+			c.noteAhead(r)
+		}
 	} else {
 		r.last.Store(&fetched{}) // the file may stay open for long
 	}
