@@ -18,6 +18,7 @@ import (
 	"github.com/apache/arrow-go/v18/parquet/compress"
 	"github.com/apache/arrow-go/v18/parquet/pqarrow"
 
+	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/files/buffers"
@@ -209,5 +210,28 @@ func TestALargePageIsReadWithoutTemporaryFiles(t *testing.T) {
 	defer f.Release()
 	if a, err := f.Column(ctx, 0, 0); err != nil || a.Value(1).Str != longText(1) {
 		t.Error("the second row is wrong:", err)
+	}
+}
+
+// Nodes with other budgets cut a file into other chunks, and so must not share them.
+func TestNodesReadEachRowOnceWhateverTheirBudgets(t *testing.T) {
+	file := writeColumn(t, "small pages.parquet", texts(250, longText))
+	query := "SELECT COUNT(*), SUM(CAST(SUBSTR(v, 1, 7) AS INT)) FROM '" + file + "'"
+	want := Text(t, OpenEngine(t, engine.Options{}), query, false)
+	for _, other := range []int64{smallBudget, 256 << 20, 4 << 30} {
+		mesh := cluster.NewMesh()
+		var nodes []*engine.Engine
+		for i, budget := range []int64{smallBudget, other} {
+			e := OpenEngine(t, engine.Options{Memory: budget})
+			JoinMesh(t, e, 1, mesh.Join(fmt.Sprint("node", i)))
+			Core(e).Folders = input.Folders{filepath.Dir(file)}
+			Core(e).ShareFilesAlways()
+			nodes = append(nodes, e)
+		}
+		for i, e := range nodes {
+			if got := Text(t, e, query, false); got != want {
+				t.Errorf("node %d of those with %d and %d bytes gives %s, not %s", i, smallBudget, other, got, want)
+			}
+		}
 	}
 }
