@@ -40,7 +40,8 @@ func (m *arrowMessage) describe(record *flatbuffers.Table, body int64) {
 		m.values += min(max(record.GetInt64(at), 0), 1<<31)
 	}
 	for at, n := checkVector(record, recordBuffers, pairBytes); n > 0; at, n = at+pairBytes, n-1 {
-		if size := inFile(at + 8); record.Offset(recordCompression) == 0 {
+		size := inFile(at + 8)
+		if record.Offset(recordCompression) == 0 {
 			m.bytes, m.most = m.bytes+size, max(m.most, size)
 		} else if size >= 8 {
 			m.packed = append(m.packed, [2]int64{body + inFile(at), size})
