@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/tables/contract"
 	"github.com/eau2db/eau2/internal/types/shapes"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
@@ -85,32 +86,55 @@ func (c *copier) add(ctx context.Context, t *Table, chunks chunkRange) error {
 	return schedule.Work(ctx, func(ctx context.Context) error { return c.copyChunks(ctx, t, chunks) })
 }
 
+// copyChunks reads a large chunk in ranges, since it may have been written with more memory.
 func (c *copier) copyChunks(ctx context.Context, t *Table, chunks chunkRange) error {
 	from, arrays := t.newCursor(), make([]*column.Array, len(c.fields))
-	from.ownCodes = true
+	defer from.Close()
+	limit := max(c.limit, minCopyRange)
+	from.Limit(limit)
 	for chunk := chunks.lo; chunk < chunks.hi; chunk++ {
-		for col := range arrays {
-			var err error
-			if arrays[col], err = from.Read(task.Once(ctx), chunk, col, nil); err != nil {
+		for lo, end := 0, t.ChunkRows(chunk); lo < end; {
+			n, _ := contract.FitRows(end-lo, limit, func(n int) (size int64) {
+				for col := range arrays {
+					size += from.Size(chunk, col, lo, n)
+				}
+				return size
+			})
+			for col := range arrays {
+				var err error
+				if arrays[col], err = from.ReadRange(task.Once(ctx), chunk, col, lo, n, nil); err != nil {
+					return err
+				}
+			}
+			if err := c.copyArrays(ctx, arrays, n); err != nil {
 				return err
 			}
+			lo += n
 		}
-		for lo, n := 0, t.ChunkRows(chunk); lo < n; {
-			if err := ctx.Err(); err != nil {
-				return err
-			}
-			hi := min(n, lo+copyRows, lo+column.ChunkRows-c.builders[0].Len())
-			for _, a := range arrays {
-				hi = endOfText(a, lo, hi, min(c.limit, column.ChunkText))
-			}
-			for col, a := range arrays {
-				c.builders[col].AppendArray(a, lo, hi)
-			}
-			if err := c.added(ctx); err != nil {
-				return err
-			}
-			lo = hi
+	}
+	return nil
+}
+
+// minCopyRange is the size up to which a chunk is read whole, whatever the budget.
+const minCopyRange = 4 << 20
+
+// copyArrays copies n rows.
+func (c *copier) copyArrays(ctx context.Context, arrays []*column.Array, n int) error {
+	for lo := 0; lo < n; {
+		if err := ctx.Err(); err != nil {
+			return err
 		}
+		hi := min(n, lo+copyRows, lo+column.ChunkRows-c.builders[0].Len())
+		for _, a := range arrays {
+			hi = endOfText(a, lo, hi, min(c.limit, column.ChunkText))
+		}
+		for col, a := range arrays {
+			c.builders[col].AppendArray(a, lo, hi)
+		}
+		if err := c.added(ctx); err != nil {
+			return err
+		}
+		lo = hi
 	}
 	return nil
 }
@@ -133,9 +157,10 @@ func endOfText(a *column.Array, lo, hi int, limit int64) int {
 
 // added reserves memory for the rows in the builders, and writes them if they fill a chunk.
 func (c *copier) added(ctx context.Context) error {
-	bytes := int64(0)
+	bytes, coded := int64(0), int64(0)
 	for _, b := range c.builders {
 		bytes += 8*int64(b.Len()) + int64(b.TextLen())
+		coded += int64(b.CodedTextLen()) // a later string may make these plain
 	}
 	if bytes > c.reserved {
 		if err := c.take(bytes - c.reserved); err != nil {
@@ -143,7 +168,7 @@ func (c *copier) added(ctx context.Context) error {
 		}
 		c.reserved = bytes
 	}
-	if bytes >= c.limit || slices.ContainsFunc(c.builders, (*column.Builder).Full) {
+	if bytes >= c.limit || coded >= 2*c.limit || slices.ContainsFunc(c.builders, (*column.Builder).Full) {
 		return c.flush(ctx)
 	}
 	return nil

@@ -3,7 +3,6 @@ package backup
 import (
 	"context"
 	"math"
-	"math/bits"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
@@ -21,7 +20,7 @@ const partCopies = 4
 // partBytes returns the most memory that the arrays of a part may take, for the statement of ctx.
 func partBytes(ctx context.Context) int64 {
 	if m := exec.MemoryOf(ctx, nil); m != nil {
-		return max(m.Limit()/8, 16<<20)
+		return max(m.Limit()/8, 8<<20)
 	}
 	return math.MaxInt64
 }
@@ -34,17 +33,6 @@ func reserve(ctx context.Context, bytes int64) (release func()) {
 		return func() {}
 	}
 	return func() { m.Shrink(partCopies * bytes) }
-}
-
-// fit returns n, or fewer rows if their size would exceed limit. It also returns that size.
-func fit(n int, limit int64, size func(n int) int64) (int, int64) {
-	for {
-		bytes := size(n)
-		if bytes <= limit || n <= 1 {
-			return n, bytes
-		}
-		n = 1 << (bits.Len(uint(n-1)) - 1)
-	}
 }
 
 // ReadColumn returns a column of the current part of a table. The caller may keep it.
@@ -106,7 +94,7 @@ func cutChunk(ctx context.Context, t *cluster.Table, chunk int, f func(int64, Re
 	defer cursor.Close()
 	cursor.Limit(limit)
 	for lo, end := 0, t.ChunkRows(chunk); lo < end; {
-		n, size := fit(end-lo, limit, func(n int) (size int64) {
+		n, size := contract.FitRows(end-lo, limit, func(n int) (size int64) {
 			for col := range t.Fields() {
 				size += cursor.Size(chunk, col, lo, n)
 			}

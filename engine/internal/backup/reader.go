@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/tables/contract"
 )
 
 // Reader reads one backup. Ask for all chunks of its Objects in their order, and then close it.
@@ -121,7 +122,7 @@ func decodeChunk(ctx context.Context, o Object, rows int, files [][]byte, f func
 		columns[col] = ranges
 	}
 	for lo := 0; lo < rows; {
-		n, size := fit(rows-lo, partBytes(ctx), func(n int) (size int64) {
+		n, size := contract.FitRows(rows-lo, partBytes(ctx), func(n int) (size int64) {
 			for _, c := range columns {
 				size += c.size(lo, n)
 			}
