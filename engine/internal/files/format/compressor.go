@@ -149,7 +149,8 @@ func multiplySums(a, b uint32) (product uint32) {
 // Only the options of these can be wrong.
 var (
 	zstdWriters = sync.Pool{New: func() any {
-		z, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithZeroFrames(true))
+		z, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithZeroFrames(true),
+			zstd.WithWindowSize(maxBufferBytes), zstd.WithLowerEncoderMem(true))
 		return z
 	}}
 	flateWriters = sync.Pool{New: func() any {

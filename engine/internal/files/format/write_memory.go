@@ -18,16 +18,17 @@ func (f *Format) WorkerBytes(o Options) int64 {
 }
 
 // encoderBytes has about the memory of the tables and the window of an encoder.
-var encoderBytes = map[string]int64{"gzip": 1 << 20, "zstd": 8 << 20}
+var encoderBytes = map[string]int64{"gzip": 1 << 20, "zstd": 6 << 20}
 
 func isCompressed(compression string) bool { return encoderBytes[compression] > 0 }
+
+const minBufferBytes, maxBufferBytes = 256 << 10, 4 << 20
 
 // bufferBytes returns how much text a thread works on at a time: in batches that wait for their
 // turn, or in a block that it compresses.
 func (o *Options) bufferBytes() int64 {
-	const least, most = 256 << 10, 4 << 20
 	if o.Budget == 0 {
-		return most
+		return maxBufferBytes
 	}
-	return min(max(o.Budget/64, least), most)
+	return min(max(o.Budget/64, minBufferBytes), maxBufferBytes)
 }

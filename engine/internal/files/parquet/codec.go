@@ -34,17 +34,20 @@ var decompressors = sync.OnceValues(func() (*zstd.Decoder, error) {
 	return zstd.NewReader(nil, zstd.WithDecodeAllCapLimit(true))
 })
 
-// compressors has an encoder for each speed of zstd.
-var compressors [zstd.SpeedBestCompression + 1]struct {
-	sync.Once
-	*zstd.Encoder
-}
+// compressors has the idle encoders for each speed of zstd. One that is shared would have tables
+// for each core, however few threads use it.
+var compressors [zstd.SpeedBestCompression + 1]sync.Pool
 
-func compressorFor(level int) *zstd.Encoder {
+// appendZstd appends src, compressed at a level.
+func appendZstd(dst, src []byte, level int) []byte {
 	speed := zstd.EncoderLevelFromZstd(cmp.Or(level, 3))
-	z := &compressors[speed]
-	z.Do(func() { z.Encoder, _ = zstd.NewWriter(nil, zstd.WithEncoderLevel(speed)) }) // the option is valid
-	return z.Encoder
+	z, ok := compressors[speed].Get().(*zstd.Encoder)
+	if !ok { // the options are valid
+		z, _ = zstd.NewWriter(nil,
+			zstd.WithEncoderLevel(speed), zstd.WithEncoderConcurrency(1), zstd.WithLowerEncoderMem(true))
+	}
+	defer compressors[speed].Put(z)
+	return z.EncodeAll(src, dst)
 }
 
 var gzipWriters = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
@@ -56,7 +59,7 @@ func (c codec) pack(buf, src []byte, level int) []byte {
 		// snappy.Encode is half as fast, and saves little.
 		return s2.EncodeSnappy(resize(buf[:0], s2.MaxEncodedLen(len(src))), src)
 	case zstdCodec:
-		return compressorFor(level).EncodeAll(src, buf[:0])
+		return appendZstd(buf[:0], src, level)
 	case gzipCodec:
 		z, packed := gzipWriters.Get().(*gzip.Writer), bytes.NewBuffer(buf[:0])
 		defer gzipWriters.Put(z)

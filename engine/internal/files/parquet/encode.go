@@ -2,9 +2,9 @@ package parquet
 
 import (
 	"hash/crc32"
-	"sync"
 
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/system/spare"
 )
 
 // pageBytes is the size of plain bytes or strings after which a page ends. It then fits in the
@@ -50,22 +50,16 @@ type workspace struct {
 }
 
 var (
-	encoders   [fixedArrays + 1]sync.Pool // a pool for each physical type
-	workspaces = sync.Pool{New: func() any { return new(workspace) }}
+	encoders   [fixedArrays + 1]spare.List[encoder] // a list for each physical type
+	workspaces spare.List[workspace]
 )
 
 // newEncoder returns an encoder for a chunk of a leaf.
 func newEncoder(l *leaf, c codec) *encoder {
-	e, _ := encoders[l.kind].Get().(*encoder)
-	if e == nil {
-		e = new(encoder)
-	}
+	e := encoders[l.kind].Get()
 	e.leaf, e.chunk = l, columnChunk{codec: c, kind: l.kind, dict: -1}
 	return e
 }
-
-// keptBytes is the largest buffer that an encoder leaves to a later one.
-const keptBytes = 32 << 20
 
 // release gives the buffers of a finished encoder to a later one.
 func (e *encoder) release() {
@@ -74,9 +68,7 @@ func (e *encoder) release() {
 		pages: e.pages[:0], levels: e.levels, dict: e.dict,
 		codes: e.codes[:0], ints: e.ints[:0], floats: e.floats[:0], plain: e.plain[:0],
 	}
-	if max(cap(e.pages), cap(e.plain)) <= keptBytes {
-		encoders[kind].Put(e)
-	}
+	encoders[kind].Put(e)
 }
 
 // add adds the values of a leaf, which have these levels.

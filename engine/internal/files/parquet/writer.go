@@ -32,7 +32,7 @@ type writerLimits struct {
 func limitsFor(budget int64) writerLimits {
 	share := func(divisor, least, most int64) int { return int(min(max(cmp.Or(budget/divisor, most), least), most)) }
 	return writerLimits{
-		group: share(8, 16<<20, groupBytes), batch: share(32, stripeBytes, groupBytes),
+		group: share(8, 8<<20, groupBytes), batch: share(32, stripeBytes, groupBytes),
 		dict:    share(32, 2<<20, maxDictBytes),
 		waiting: share(32, stripeBytes, 8<<20), pending: share(8, stripeBytes, 32<<20),
 	}

@@ -117,7 +117,7 @@ func (g *pendingGroup) encode(col int, queue <-chan *stripe, convert func(*vecto
 			return
 		}
 		w.team.Run(func() {
-			space := workspaces.Get().(*workspace)
+			space := workspaces.Get()
 			for _, e := range leaves {
 				e.workspace = space
 				if s == nil {
