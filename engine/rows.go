@@ -253,9 +253,11 @@ func (r *Rows) Write(w io.Writer, o WriteOptions) (rows int64, err error) {
 		left -= int64(b.Len())
 		return b, nil
 	}
+	options := format.Options{NoHeader: o.NoHeader, Delimiter: o.Delimiter, EscapeFormulas: o.EscapeFormulas}
+	options.Sheet, options.Converter = o.Sheet, r.inside().Converter(format.TypingOf(o.Times, o.Typed))
+	r.inside().LimitWriter(f, &options)
 	err = task.Read(func() error {
-		rows, err = f.Copy(w, r.Columns(), format.Options{NoHeader: o.NoHeader, Delimiter: o.Delimiter, EscapeFormulas: o.EscapeFormulas, Sheet: o.Sheet,
-			Converter: r.inside().Converter(format.TypingOf(o.Times, o.Typed))}, next)
+		rows, err = f.Copy(w, r.Columns(), options, next)
 		return err
 	})
 	return rows, err

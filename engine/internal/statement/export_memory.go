@@ -33,6 +33,13 @@ func limitExport(
 	return m
 }
 
+// LimitWriter fits the buffers and the threads of a writer of r to the budget of its query.
+func (r *Result) LimitWriter(f *format.Format, o *format.Options) {
+	if r.memory != nil {
+		limitExport(context.Background(), r.memory, f, o, 0)
+	}
+}
+
 // counting returns next, but reserves memory for the batches. If the query leaves none, it goes on
 // without: the buffers are only a share of the budget.
 func (m *exportMemory) counting(next func() (*vector.Batch, error)) func() (*vector.Batch, error) {

@@ -33,7 +33,7 @@ func (pl *planner) startWith(ctx context.Context, p resultPlan, o exec.Options, 
 	o.MayStall, o.ReaderKeepsLittle = true, true
 	r := p.result(exec.Start(ctx, p.root, o))
 	r.Refine = func(err error) error { return pl.core.refine(ctx, err) }
-	r.End, r.nanos = pl.tables.release, plan.NanoColumns(p.root)
+	r.End, r.nanos, r.memory = pl.tables.release, plan.NanoColumns(p.root), o.Memory
 	return r
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -50,8 +51,9 @@ type Result struct {
 	kind     string            // see Tag
 	nanos    []bool            // see format.Converter.Nanos
 	err      error
-	returned int64       // rows
-	losses   *loss.Tally // become Warnings when the rows end; may be nil
+	returned int64        // rows
+	memory   *exec.Memory // the budget of the query; may be nil
+	losses   *loss.Tally  // become Warnings when the rows end; may be nil
 }
 
 // Batches is the source of rows: a running plan, or a connection.
