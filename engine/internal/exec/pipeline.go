@@ -94,6 +94,7 @@ func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int, 
 	if err := ctx.Err(); err != nil {
 		return err
 	}
+	awaitCollector()
 	stop := ctx.Err
 	own, _ := src.(numbered)
 	keep := own != nil && own.numbered()
@@ -108,6 +109,9 @@ func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int, 
 	err := src.read(ctx, w, m, func(b *vector.Batch) error {
 		if err := ctx.Err(); err != nil {
 			return err
+		}
+		if b.Len() < vector.Size { // its rows may be wide
+			awaitCollector()
 		}
 		b.Stop, b.Losses, b.Admit = stop, lost, admit
 		if !keep {
