@@ -84,5 +84,6 @@
 // may wait whenever it checks its context, and in [Memory.Grow]. A query that has more than an
 // eighth of the budget leaves the last eighth to others, and what others have does not count
 // against it (memory_grow.go). A result whose reader holds up other queries goes to disk
-// (result_overflow.go).
+// (result_overflow.go). A plan that has passed on no row restarts if others need its memory, or have
+// filled the disk (restart.go).
 package exec

@@ -23,6 +23,7 @@ type Memory struct {
 	scheduler *schedule.Scheduler
 	job       *schedule.Job
 	ctx       context.Context // ends the waits of job
+	restarts  *restarts       // that of the plan
 
 	// headroom is above 0 for an operator that can spill. It must then leave 1/headroom of its own
 	// bytes free for the operators around it.
@@ -52,7 +53,7 @@ func (m *Memory) SetEvict(f func() bool) { m.evict = f }
 func (m *Memory) Part(limit int64) *Memory {
 	part := &Memory{limit: limit, parent: m}
 	if m != nil {
-		part.scheduler, part.job, part.ctx = m.scheduler, m.job, m.ctx
+		part.scheduler, part.job, part.ctx, part.restarts = m.scheduler, m.job, m.ctx, m.restarts
 	}
 	return part
 }

@@ -1,7 +1,7 @@
 package exec
 
 import (
-	"cmp"
+	"errors"
 	"math"
 
 	"github.com/eau2db/eau2/internal/system/schedule"
@@ -24,45 +24,60 @@ type growth struct {
 	what     string
 	job      *schedule.Job
 	optional bool // the caller can do without
-	spills   bool // the caller spills if it is refused
+	spills   bool // the caller spills if it is refused, and so gets no overdraft
 	large    bool
 }
 
 // Grow reserves n more bytes for what. It waits while other jobs have the memory, and fails if the
 // context of For ends meanwhile. Otherwise its error is an *ErrMemory. A nil Memory has no limit.
-func (m *Memory) Grow(n int64, what string) error { return m.grow(growth{bytes: n, what: what}) }
+func (m *Memory) Grow(n int64, what string) error {
+	return m.grow(growth{bytes: n, what: what, spills: m.canSpill()})
+}
 
-// GrowBeside is Grow, but also fails if the job alone would have less than room bytes left.
+// GrowBeside is Grow for a caller that writes rows to disk if it is refused. It also fails if the
+// job alone would have less than room bytes left.
 func (m *Memory) GrowBeside(n, room int64, what string) error {
-	return m.grow(growth{bytes: n, room: room, what: what})
+	return m.grow(growth{bytes: n, room: room, what: what, spills: true})
 }
 
 func (m *Memory) grow(g growth) error {
 	if m == nil {
 		return nil
 	}
-	if g.bytes <= m.limit {
-		if err := m.job.Reserve(m.ctx, g.bytes); err != nil {
-			return err
-		}
+	if g.bytes > m.limit {
+		return m.refusal(g.bytes, g.what)
 	}
-	g.job = m.job
-	cause, err := m.take(g)
-	if cause == notOthers || m.job == nil {
-		return err
+	fallback := m.fallback(g)
+	g.job, g.spills = m.job, fallback == schedule.Spill
+	var refusal error
+	err := m.job.Acquire(m.ctx, g.bytes, fallback, func() bool {
+		var byOthers bool
+		byOthers, refusal = m.take(g)
+		return !byOthers
+	})
+	switch {
+	case err == nil:
+		return refusal
+	case errors.Is(err, schedule.ErrRestart):
+		return m.restarts.giveWay(m.refusal(g.bytes, g.what), g.bytes)
+	case errors.Is(err, schedule.ErrRefused):
+		return m.refusal(g.bytes, g.what)
 	}
-	if err := m.job.Own(m.ctx); err != nil {
-		return err
+	return err
+}
+
+// fallback returns what the caller does if other jobs have the memory for g. Only a large job spills
+// for that reason, since a small one would gain little by it.
+func (m *Memory) fallback(g growth) schedule.Fallback {
+	isLarge := m.job.Used()+g.bytes > m.limit/reserveDivisor
+	lackedDisk := m.restarts != nil && m.restarts.lackedDisk
+	switch {
+	case g.spills && isLarge && !lackedDisk:
+		return schedule.Spill
+	case m.restarts.isPossible():
+		return schedule.Restart
 	}
-	for {
-		cause, refusal := m.take(g)
-		if cause != othersBeyondOverdraft {
-			return refusal
-		}
-		if again, err := m.job.AwaitRelease(m.ctx); !again {
-			return cmp.Or(err, refusal)
-		}
-	}
+	return schedule.Fail
 }
 
 // TryGrow is Grow for memory that the caller can do without. It never waits.
@@ -80,24 +95,16 @@ func (m *Memory) GrowLeaving(n, room int64, what string) error {
 	return err
 }
 
-// refusalCause says whether other jobs have caused a refusal.
-type refusalCause int
-
-const (
-	notOthers refusalCause = iota
-	others
-	othersBeyondOverdraft
-)
-
-// take reserves memory in m and all budgets above it.
-func (m *Memory) take(g growth) (refusalCause, error) {
+// take reserves memory in m and all budgets above it. byOthers says that other jobs have caused the
+// refusal.
+func (m *Memory) take(g growth) (byOthers bool, err error) {
 	if m == nil {
 		g.job.Use(g.bytes)
-		return notOthers, nil
+		return false, nil
 	}
 	if m.headroom > 0 {
 		all := m.used.Load() + g.bytes
-		g.room, g.spills = 1+g.margin+max(all/m.headroom, min(all, m.limit/5, 32<<20)), true
+		g.room = 1 + g.margin + max(all/m.headroom, min(all, m.limit/5, 32<<20))
 	}
 	limit := m.limit - g.room
 	if g.large {
@@ -107,16 +114,16 @@ func (m *Memory) take(g growth) (refusalCause, error) {
 		if m.evict != nil && m.evict() {
 			continue
 		}
-		cause, ok := m.addBesideOthers(g, limit)
+		byOthers, ok := m.addBesideOthers(g, limit)
 		if !ok {
-			return cause, m.refusal(g.bytes, g.what)
+			return byOthers, m.refusal(g.bytes, g.what)
 		}
 		break
 	}
 	g.large = g.large || m.query && m.used.Load() > m.limit/reserveDivisor
-	if cause, err := m.parent.take(g); err != nil {
+	if byOthers, err := m.parent.take(g); err != nil {
 		m.used.Add(-g.bytes)
-		return cause, err
+		return byOthers, err
 	}
 	if m.parent == nil {
 		now := m.used.Load()
@@ -127,28 +134,29 @@ func (m *Memory) take(g growth) (refusalCause, error) {
 			peak = m.peak.Load()
 		}
 	}
-	return notOthers, nil
+	return false, nil
 }
 
 // addBesideOthers is add for a limit in which other jobs do not count: they may have what the
-// caller leaves free, and the overdraft.
-func (m *Memory) addBesideOthers(g growth, limit int64) (_ refusalCause, ok bool) {
+// caller leaves free, and the overdraft. The last eighth of that is for callers without a job, such
+// as connections, which cannot wait.
+func (m *Memory) addBesideOthers(g growth, limit int64) (byOthers, ok bool) {
 	if g.optional || m.job != nil || g.job == nil && m.parent != nil {
-		return notOthers, m.add(g.bytes, limit) // another goroutine may have made room meanwhile
+		return false, m.add(g.bytes, limit) // another goroutine may have made room meanwhile
 	}
 	alone := limit + max(min(m.scheduler.UsedByOthers(g.job), m.used.Load()-g.job.Used()), 0)
-	ceiling, cause := m.limit, others
-	if m.parent == nil && (!g.spills || g.job.IsSmall(g.bytes)) {
-		ceiling += min(m.limit/overdraftDivisor, math.MaxInt64-m.limit)
-		cause = othersBeyondOverdraft
+	ceiling := m.limit
+	if m.parent == nil && !g.spills {
+		overdraft := min(m.limit/overdraftDivisor, math.MaxInt64-m.limit)
+		if g.job != nil {
+			overdraft -= overdraft / 8
+		}
+		ceiling += overdraft
 	}
 	if m.add(g.bytes, min(alone, ceiling)) {
-		return notOthers, true
+		return false, true
 	}
-	if m.used.Load()+g.bytes > alone {
-		cause = notOthers
-	}
-	return cause, false
+	return m.used.Load()+g.bytes <= alone, false
 }
 
 // add reserves n bytes in m alone, unless that exceeds limit. A failed attempt changes nothing, not

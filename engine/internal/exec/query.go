@@ -35,8 +35,9 @@ type query struct {
 	pruner         *pruner                        // prunes the next scan for a top-k
 	disk           *spillState                    // nil without a budget
 
-	result plan.Node   // the operator whose rows go to a Stream, or nil
-	losses *loss.Tally // counts for the pipelines that end next; may be nil
+	result      plan.Node    // the operator whose rows go to a Stream, or nil
+	awaitReader func() error // see chanSink.awaitReader; may be nil
+	losses      *loss.Tally  // counts for the pipelines that end next; may be nil
 
 	given  Options     // opt before the query has changed it
 	checks *joinChecks // nil unless the plan has some
@@ -208,7 +209,8 @@ func (q *query) run(n plan.Node, src source, s sink) error {
 func Each(ctx context.Context, n plan.Node, o Options, f func(w int, b *vector.Batch) error) error {
 	for {
 		begun, err := each(ctx, n, o, f)
-		if begun || !errors.Is(err, ErrOutOfMemory) || o.Remote == nil || o.Inputs != nil || !o.Remote.SaveMemory() {
+		mayRetry := !begun && o.Inputs == nil && errors.Is(err, ErrOutOfMemory)
+		if !mayRetry || !o.savesMemory() {
 			return err
 		}
 	}
@@ -216,19 +218,25 @@ func Each(ctx context.Context, n plan.Node, o Options, f func(w int, b *vector.B
 
 // each is one attempt of Each. begun is false if it has failed before this node's part of n.
 func each(ctx context.Context, n plan.Node, o Options, f func(w int, b *vector.Batch) error) (begun bool, err error) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	q := newQuery(ctx, cancel, o)
-	defer q.end()
-	var s sink = eachSink(func(w int, b *vector.Batch) error { return f(w, q.withGlobalSeq(b)) })
-	if o.AnyOrder {
-		s = anyOrder{s}
-	}
-	err = q.start(n, func(n plan.Node) sink {
-		begun = true
-		return q.observe(n, nil, s)
+	var r restarts
+	err = r.run(ctx, o, func(q *query) error {
+		var s sink = eachSink(func(w int, b *vector.Batch) error {
+			r.noteRows()
+			return f(w, q.withGlobalSeq(b))
+		})
+		if o.AnyOrder {
+			s = anyOrder{s}
+		}
+		return q.start(n, func(n plan.Node) sink {
+			begun = true
+			return q.observe(n, nil, s)
+		})
 	})
 	return begun, err
 }
+
+// savesMemory reports whether the next attempt distributes the plan in a way that needs less memory.
+func (o Options) savesMemory() bool { return o.Remote != nil && o.Remote.SaveMemory() }
 
 // eachSink calls a function for every batch.
 type eachSink func(w int, b *vector.Batch) error

@@ -24,7 +24,6 @@ type Stream struct {
 	bytes  atomic.Int64  // those that do
 	read   chan struct{} // has an element after the reader has taken a batch
 	memory *Memory
-	begun  bool  // a batch has been written to ch
 	err    error // set before ch is closed
 
 	running sync.WaitGroup // the goroutine that writes to ch
@@ -54,11 +53,8 @@ func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 	s.most = o.Memory.readAhead(waitingBytes)
 	s.read = make(chan struct{}, 1)
 	end := &chanSink{Stream: s}
-	run := func() error {
-		ctx, cancel := context.WithCancelCause(ctx)
-		q := newQuery(ctx, cancel, o)
-		defer q.end()
-		end.q = q
+	attempt := func(q *query) error {
+		end.q, q.awaitReader = q, end.awaitReader
 		return task.Run(func() error {
 			return q.start(n, func(n plan.Node) sink {
 				q.result = n
@@ -72,12 +68,13 @@ func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 	}
 	task.Go(&s.running, func() error {
 		defer end.overflow.close()
-		err := run()
-		if task.IsFault(err) && !s.begun {
-			err = run()
+		r := &end.restarts
+		err := r.run(ctx, o, attempt)
+		if task.IsFault(err) && r.isPossible() {
+			err = r.run(ctx, o, attempt)
 		}
-		for errors.Is(err, ErrOutOfMemory) && !s.begun && o.Remote != nil && o.Remote.SaveMemory() {
-			err = run()
+		for errors.Is(err, ErrOutOfMemory) && r.isPossible() && o.savesMemory() {
+			err = r.run(ctx, o, attempt)
 		}
 		return cmp.Or(err, end.sendOverflow(ctx, true))
 	}, func(err error) {
@@ -150,6 +147,7 @@ type chanSink struct {
 	q *query
 	*Stream
 	overflow overflow
+	restarts restarts
 }
 
 func (c *chanSink) worker(int) (sinkWorker, error) { return c, nil }
@@ -196,7 +194,7 @@ func (c *chanSink) send(ctx context.Context, b *vector.Batch, mayOverflow bool) 
 	}
 	c.bytes.Add(w.bytes)
 	c.memory.addBuffered(w.taken)
-	c.begun = true
+	c.restarts.noteRows()
 	c.ch <- w
 	return nil
 }

@@ -18,35 +18,49 @@ type overflow struct {
 	blocks int  // those of whole batches
 	sent   int  // blocks that the reader has got
 	isFull bool // it takes no more rows
+
+	space         *spool.Space
+	most, counted int64 // bytes: the limit, and what is counted in space.Unread
 }
 
-// maxOverflow limits an overflow, as a multiple of the memory budget. A result may be endless.
-const maxOverflow = 4
+// A result may be endless, and then its overflow releases nothing.
+const (
+	maxOverflow     = 2 // times the memory of its statement
+	overflowDivisor = 8 // all overflows together get 1/8 of the temporary files
+)
 
 // errWanted says that the query should not wait for its reader, because others want its memory.
 var errWanted = errors.New("exec: the memory of the query is wanted")
 
 func (o *overflow) hasRows() bool { return o.sent < o.blocks }
 
+// close leaves an empty overflow.
 func (o *overflow) close() {
 	if o.rows != nil {
 		o.rows.Close()
+		o.space.Unread.Add(-o.counted)
 	}
+	*o = overflow{}
 }
 
-func (o *overflow) add(space *spool.Space, fields []column.Field, b *vector.Batch) error {
+// add writes rows of a query. After an error, the rows before are still there.
+func (o *overflow) add(q *query, fields []column.Field, b *vector.Batch) error {
 	if o.rows == nil {
-		rows, err := space.New(fields, 1)
+		rows, err := q.opt.Space.New(fields, 1)
 		if err != nil {
 			return err
 		}
 		o.rows, o.writer = rows, rows.Writer(0) // writes each batch at once
+		o.space, o.most = q.opt.Space, maxOverflow*q.job.Used()
 	}
-	if err := o.writer.Add(b, make([]uint8, b.Len())); err != nil {
-		return err
+	err := o.writer.Add(b, make([]uint8, b.Len()))
+	if err == nil {
+		o.blocks = o.rows.Blocks(0)
 	}
-	o.blocks = o.rows.Blocks(0)
-	return nil
+	size := o.rows.Size()
+	all := o.space.Unread.Add(size - o.counted)
+	o.counted, o.isFull = size, size > o.most || all > o.space.Limit/overflowDivisor
+	return err
 }
 
 // canOverflow reports whether an overflow is possible, and would release the memory of operators.
@@ -55,18 +69,31 @@ func (c *chanSink) canOverflow() bool {
 	if !o.MayStall || o.Space == nil || c.overflow.isFull {
 		return false
 	}
+	if o.Space.Unread.Load() >= o.Space.Limit/overflowDivisor {
+		return false
+	}
 	return len(c.fields) > 0 && optimize.HoldsRows(c.q.result)
 }
 
 // pushOverflow is push by way of the disk. Without room there, it waits for the reader after all.
 func (c *chanSink) pushOverflow(b *vector.Batch) error {
 	o, ctx := &c.overflow, c.q.ctx
-	failed := o.add(c.q.opt.Space, c.fields, b)
-	o.isFull = failed != nil || o.rows.Size()/maxOverflow > c.memory.limit
+	failed := o.add(c.q, c.fields, b)
+	o.isFull = o.isFull || failed != nil
 	if err := c.sendOverflow(ctx, o.isFull); err != nil || failed == nil {
 		return err
 	}
 	return c.send(ctx, b, false)
+}
+
+// awaitReader is called before each input of a union, such as a partition of a sort that has
+// spilled. If the last has released its memory, the next begins only when the reader needs it.
+func (c *chanSink) awaitReader() error {
+	if c.overflow.rows == nil || c.q.job.Used() > c.memory.limit/reserveDivisor {
+		return nil
+	}
+	defer c.overflow.close()
+	return c.sendOverflow(c.q.ctx, true)
 }
 
 // sendOverflow hands rows from the disk to the reader: all, or only while that has none.

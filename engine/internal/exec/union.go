@@ -36,6 +36,11 @@ func (q *query) newConcatenation(s sink) *concatenation {
 
 // add runs a plan. Its rows count as input of the operator to, unless that is nil.
 func (c *concatenation) add(in, to plan.Node) error {
+	if c.q.awaitReader != nil {
+		if err := c.q.awaitReader(); err != nil {
+			return err
+		}
+	}
 	c.next()
 	counted := &countSink{sink: c.sink}
 	if to != nil {

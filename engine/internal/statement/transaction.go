@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
 
@@ -212,6 +213,9 @@ func (s *statement) runInSession(st syntax.Statement) (r *Result, err error) {
 		}
 		if p.Access == syntax.Writes {
 			ctx = writer{session: s.session, statement: s}.attach(ctx)
+		}
+		if p.Access == syntax.Writes || tx != nil && t.advisory.Load().writes.Load() {
+			schedule.JobOf(ctx).NoteLocks()
 		}
 		s.ctx, s.planner.tables.tx = ctx, tx
 		if tx != nil { // the transaction may have changed the roles

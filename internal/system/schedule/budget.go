@@ -1,27 +1,56 @@
 package schedule
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
+
+// ownedTime is how long a job can own a budget, and so hold up others.
+const ownedTime = time.Second
 
 // budget is memory that jobs share: that of the engine, or the quota of a user.
 type budget struct {
-	limit int64  // 0 lets all jobs pass
-	jobs  []*Job // the oldest first
-	owner *Job   // may be nil
+	limit     int64  // 0 lets all jobs pass
+	shared    int64  // what the jobs that have never owned the budget may have together
+	overdraft int64  // by how much a job that cannot spill may exceed limit
+	index     int    // in Job.budgets and Job.claims
+	jobs      []*Job // the oldest first
+	owner     *Job   // may be nil
+	hadLocks  bool   // the last owner had locks
 
-	// count sets these. They leave out the owner.
-	active      usage // of the jobs that have not stalled
+	// count sets these.
 	all         usage
-	oldestLarge *Job // has more than sharedBytes, and has not stalled; may be nil
+	formerOwner *Job // the oldest that is between two plans, with much memory and time left
+}
+
+// claim is the state of a job in one budget.
+type claim struct {
+	ownedUntil time.Duration // 0 until the job first owns the budget
+	counted    usage         // its part of budget.all
 }
 
 // usage is the memory of some jobs.
-type usage struct{ total, small int64 }
+type usage struct {
+	total   int64
+	lasting int64 // of those that have stalled, are long, or have outlived their ownership
+	stalled int64
+	shared  int64 // of the others that have never been the owner
+	idle    int64 // of those that have stalled, and have never been the owner
+}
 
-// smallBytes is the most that a small job has.
-func (b *budget) smallBytes() int64 { return b.limit / 32 }
+func (u usage) plus(v usage, sign int64) usage {
+	return usage{u.total + sign*v.total, u.lasting + sign*v.lasting, u.stalled + sign*v.stalled,
+		u.shared + sign*v.shared, u.idle + sign*v.idle}
+}
 
-// sharedBytes is what the jobs beside the owner may have together. Small ones may exceed it.
-func (b *budget) sharedBytes() int64 { return b.limit / 16 * 3 }
+// engineBudget leaves a part of the engine's overdraft of a quarter to small jobs.
+func engineBudget(limit int64) budget {
+	return budget{limit: limit, shared: limit / 3, overdraft: limit / 16 * 3}
+}
+
+// setQuota makes b the quota of a user. That cannot be overdrawn, so all but its owner must fit in
+// the eighth that a query leaves.
+func (b *budget) setQuota(limit int64) { b.limit, b.shared, b.index = limit, limit/8, 1 }
 
 func (b *budget) add(j *Job) {
 	at, _ := slices.BinarySearchFunc(b.jobs, j.ticket, compareTicket)
@@ -30,66 +59,69 @@ func (b *budget) add(j *Job) {
 
 func (b *budget) remove(j *Job) { b.jobs = without(b.jobs, j) }
 
-func (b *budget) count() {
-	b.active, b.all, b.oldestLarge = usage{}, usage{}, nil
+// hasOutlived reports whether the time is over for which j could own b.
+func (b *budget) hasOutlived(j *Job, now time.Duration) bool {
+	until := j.claims[b.index].ownedUntil
+	return until != 0 && now >= until
+}
+
+// count must precede the methods below.
+func (b *budget) count(now time.Duration) {
+	b.all, b.formerOwner = usage{}, nil
 	if b.limit == 0 {
 		return
 	}
+	if o := b.owner; o != nil && (o.stalled || b.hasOutlived(o, now)) {
+		b.owner = nil
+	}
 	for _, j := range b.jobs {
-		if j == b.owner {
-			continue
+		c, size := &j.claims[b.index], j.size()
+		c.counted = usage{total: size}
+		switch {
+		case j.stalled && c.ownedUntil == 0:
+			c.counted.lasting, c.counted.stalled, c.counted.idle = size, size, size
+		case j.stalled:
+			c.counted.lasting, c.counted.stalled = size, size
+		case c.ownedUntil == 0 && !j.isLong():
+			c.counted.shared = size
+		case c.ownedUntil == 0, b.hasOutlived(j, now):
+			c.counted.lasting = size
+		case j != b.owner && b.formerOwner == nil && size > b.shared/2:
+			b.formerOwner = j
 		}
-		size := j.size()
-		b.all = b.plus(b.all, size, 1)
-		if j.stalled {
-			continue
-		}
-		b.active = b.plus(b.active, size, 1)
-		if b.oldestLarge == nil && size > b.sharedBytes() {
-			b.oldestLarge = j
-		}
+		b.all = b.all.plus(c.counted, 1)
 	}
 }
 
-// plus returns u with n more jobs of a size.
-func (b *budget) plus(u usage, size, n int64) usage {
-	u.total += n * size
-	if size <= b.smallBytes() {
-		u.small += n * size
-	}
-	return u
+func (b *budget) others(j *Job) usage { return b.all.plus(j.claims[b.index].counted, -1) }
+
+// share returns what a job may have without owning b: a third of what the others leave of the
+// shared part. So there is always room for a smaller one (Choudhury and Hahne, "Dynamic Queue Length
+// Thresholds", 1998). Beside lasting jobs it is less, since the owner has less, too.
+func (b *budget) share(others usage) int64 {
+	return min(b.shared-others.shared, max(b.limit-others.lasting, b.limit/4)/3) / 3
 }
 
-// fitsBeside reports whether a job that is not the owner may have some bytes. A small job takes at
-// most a quarter of what the other small ones leave of their eighth, so there is always room for a
-// smaller one (Choudhury and Hahne, "Dynamic Queue Length Thresholds", 1998).
-func (b *budget) fitsBeside(others usage, bytes int64) bool {
-	return others.total+bytes <= b.sharedBytes() || bytes <= b.smallBytes()-others.small/4
-}
-
-// allows reports whether j, which has not stalled, may have r without a change of the owner.
-func (b *budget) allows(j *Job, r *request) bool {
-	if b.limit == 0 || b.owner == j {
+// admits reports whether j may have more than its share, as far as that is free.
+func (b *budget) admits(j *Job, now time.Duration) bool {
+	if b.owner == j || b.hasOutlived(j, now) {
 		return true
 	}
-	return !r.exclusive && b.fitsBeside(b.plus(b.active, j.size(), -1), r.bytes)
+	return b.owner == nil && (b.formerOwner == nil || !b.formerOwner.isOlder(j))
 }
 
-// allowsOptional is allows for memory that j can do without. Stalled jobs count here, or the
-// buffers of one open cursor after the other would fill the budget.
-func (b *budget) allowsOptional(j *Job, bytes int64) bool {
-	if b.limit == 0 || b.owner == j {
-		return true
+// admit makes j the owner, unless it has outlived that.
+func (b *budget) admit(j *Job, now time.Duration) {
+	if c := &j.claims[b.index]; c.ownedUntil == 0 {
+		c.ownedUntil = now + ownedTime
 	}
-	others := b.plus(b.all, j.size(), -1)
-	return b.fitsBeside(others, bytes) || b.owner == nil && others.total <= b.sharedBytes()
+	if !b.hasOutlived(j, now) {
+		b.owner, b.hadLocks = j, j.hasLocks.Load()
+	}
 }
 
-// mayOwn reports whether j may become the owner. An owner can wait for its other budget, and then
-// yields to an older job, which may be the owner of that.
-func (b *budget) mayOwn(j *Job) bool {
-	if b.oldestLarge != nil && b.oldestLarge.isOlder(j) {
-		return false
-	}
-	return b.owner == nil || b.owner.request != nil && j.isOlder(b.owner)
-}
+// isLong reports whether j computes, and has done so for as long as a job can own a budget.
+func (j *Job) isLong() bool { return j.cpu >= ownedTime && len(j.requests) == 0 }
+
+// isSmall reports whether j has too little memory to matter to others.
+func (b *budget) isSmall(j *Job) bool { return j.used.Load() <= b.limit/32 }

@@ -30,16 +30,21 @@
 //
 // # Memory
 //
-// One job at a time owns the budget, and may use what it would use alone. All others together get
-// less than a third, of which a part is only for small jobs. A job that needs more waits until it
-// is the oldest that waits and the owner is done. The quota of a user is shared in the same way.
+// The rule has three parts. The quota of a user is shared in the same way.
+//
+//  1. A job gets at once a third of what the others leave of the shared third of the budget.
+//  2. For more it waits until it owns the budget: the oldest first, each for at most a second. After
+//     that it keeps what it has, takes what is free, and holds up nobody (budget.go).
+//  3. If too little is free, it waits for jobs that will end soon, and then spills, overdraws the
+//     budget, or waits on; of several that wait so, the youngest restarts (shortage.go).
+//
 // This package only decides who waits; package exec enforces the limits.
 //
-// Ownership ends with the plan, which in a cluster is a stage. A job that keeps much memory between
-// stages holds up only younger jobs, and all nodes have the same order, that of the [Ticket].
+// Ownership also ends with the plan, which in a cluster is a stage. For the rest of its second, a
+// job that keeps much memory between stages holds up only younger jobs, and all nodes have the same
+// order, that of the [Ticket]. Every other owner is a job with locks, if one waits.
 //
-// Nobody waits for a job that has stalled, which means that it hardly computes. That covers an
+// A job that has stalled, which means that it hardly computes, loses its ownership. That covers an
 // open cursor, a lock, and any cycle of waits that passes through the user's program. But it keeps
-// its memory. If that leaves too little for a job, this waits as long as there is hope
-// (release.go).
+// its memory. A job that waits or has stalled has no reservation beyond what it uses.
 package schedule

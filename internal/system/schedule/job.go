@@ -13,7 +13,9 @@ type Job struct {
 	user      *user
 	ticket    Ticket
 	used      atomic.Int64 // bytes of memory
+	peak      atomic.Int64 // the most of used since trimmed
 	allowed   atomic.Int64 // used may grow to this without asking
+	hasLocks  atomic.Bool  // see NoteLocks
 	mayWait   atomic.Bool  // see MayWait
 
 	parts   int // the calls of Begin that have no End yet
@@ -21,17 +23,17 @@ type Job struct {
 	turns   int       // the workers that have a turn
 	workers []*Worker // those that wait for one
 
-	plans      int           // the calls of BeginPlan that have no EndPlan yet
-	reserved   int64         // bytes that were granted
-	reservedAt time.Duration // cpu at that time
-	request    *request      // nil unless the job waits for a grant
-	blocked    int           // the goroutines in AwaitRelease
-	idleWait   time.Duration // the time in it since a job with much memory was last seen computing
-	stalled    bool
-	checked    bool          // the monitor has seen the job at the start of its period
-	activity   time.Duration // activeTime then
-	wanted     chan struct{} // see Wanted; may be nil
-	isWanted   bool
+	began    time.Duration
+	plans    int // the calls of BeginPlan that have no EndPlan yet
+	claims   [2]claim
+	reserved int64         // bytes that were granted
+	trimmed  time.Duration // see trimReservation
+	requests []*request    // of the goroutines that wait for memory
+	stalled  bool
+	checked  bool          // the monitor has seen the job at the start of its period
+	activity time.Duration // activeTime then
+	wanted   chan struct{} // see Wanted; may be nil
+	isWanted bool
 
 	reason Reason
 	since  time.Duration // when waits was brought up to date
@@ -61,7 +63,24 @@ func (j *Job) Ticket() Ticket {
 	}
 	j.scheduler.mu.Lock()
 	defer j.scheduler.mu.Unlock()
-	return Ticket{User: j.ticket.User, Order: j.ticket.Order, CPU: j.cpu}
+	return Ticket{User: j.ticket.User, Order: j.ticket.Order, CPU: j.cpu, HasLocks: j.hasLocks.Load()}
+}
+
+// HasOverlapped reports whether another job has run beside j.
+func (j *Job) HasOverlapped() bool {
+	if j == nil {
+		return false
+	}
+	j.scheduler.mu.Lock()
+	defer j.scheduler.mu.Unlock()
+	return j.scheduler.shared.Load() && j.scheduler.overlapped >= j.began
+}
+
+// NoteLocks says that j holds locks, for which other jobs may wait. It then gets memory sooner.
+func (j *Job) NoteLocks() {
+	if j != nil {
+		j.hasLocks.Store(true)
+	}
 }
 
 // End ends a part of the job. After the last one, its memory no longer counts.
@@ -74,7 +93,9 @@ func (j *Job) End() {
 	defer s.mu.Unlock()
 	j.parts--
 	if j.parts == 0 {
-		j.endRequest()
+		for len(j.requests) > 0 {
+			j.requests[0].end()
+		}
 		j.user.quota.remove(j)
 		s.memory.remove(j)
 	}
@@ -136,7 +157,7 @@ func (j *Job) updateWaits(now time.Duration) {
 	j.scheduler.waited.add(j.reason, now-j.since)
 	j.since = now
 	switch {
-	case j.request != nil || j.blocked > 0:
+	case len(j.requests) > 0:
 		j.reason = ForMemory
 	case j.turns == 0 && len(j.workers) > 0:
 		j.reason = ForThread

@@ -2,15 +2,26 @@ package schedule
 
 import (
 	"context"
+	"errors"
+	"math"
+	"time"
 )
 
-// request is what the goroutines of a job wait for.
-type request struct {
-	bytes     int64 // for the whole job
-	exclusive bool  // the job must become the owner
-	waiters   int
-	ended     chan struct{}
-}
+// Fallback is what a job can do if other jobs have the memory that it asks for.
+type Fallback int
+
+// The fallbacks, from the worst to the best.
+const (
+	Fail Fallback = iota
+	Restart
+	Spill
+)
+
+// These errors of Acquire tell a job to use its Fallback.
+var (
+	ErrRefused = errors.New("schedule: other jobs have the memory")
+	ErrRestart = errors.New("schedule: other jobs need the memory of this one")
+)
 
 func (j *Job) budgets() [2]*budget { return [2]*budget{&j.scheduler.memory, &j.user.quota} }
 
@@ -22,21 +33,24 @@ func (j *Job) limit() int64 {
 	return j.scheduler.memory.limit
 }
 
-// freeBytes is the memory for which a job never waits.
+// freeBytes is the memory for which a job does not ask.
 func (j *Job) freeBytes() int64 { return j.limit() / 512 }
 
 // size is the memory that others cannot count on.
 func (j *Job) size() int64 { return max(j.reserved, j.used.Load()) }
 
 func (j *Job) setReserved(bytes int64) {
-	j.reserved, j.reservedAt = bytes, j.cpu
+	j.reserved = bytes
 	j.allowed.Store(max(bytes, j.freeBytes()))
 }
 
 // Use counts n more bytes as used, or fewer if n is negative.
 func (j *Job) Use(n int64) {
-	if j != nil {
-		j.used.Add(n)
+	if j == nil {
+		return
+	}
+	if used := j.used.Add(n); used > j.peak.Load() {
+		j.peak.Store(used)
 	}
 }
 
@@ -46,11 +60,6 @@ func (j *Job) Used() int64 {
 		return 0
 	}
 	return j.used.Load()
-}
-
-// IsSmall reports whether j is a small job, even with n more bytes.
-func (j *Job) IsSmall(n int64) bool {
-	return j == nil || j.used.Load()+n <= j.scheduler.memory.smallBytes()
 }
 
 // UsedByOthers returns the memory of all jobs but j. If j is nil, it returns that of all but the
@@ -74,42 +83,97 @@ func (s *Scheduler) UsedByOthers(j *Job) (bytes int64) {
 	return bytes
 }
 
-// Reserve waits until j may use n more bytes. It fails only if ctx ends.
-func (j *Job) Reserve(ctx context.Context, n int64) error {
-	if j == nil || n <= 0 {
+// Acquire waits until j may use n more bytes, and then calls take, which enforces the limits. Since
+// tables have memory too, take may find that other jobs leave too little. It then returns false,
+// and is called again later. The error is ErrRefused, ErrRestart or that of ctx.
+func (j *Job) Acquire(ctx context.Context, n int64, fallback Fallback, take func() bool) error {
+	if j == nil {
+		take()
 		return nil
 	}
-	bytes := j.used.Load() + n
-	if bytes <= j.allowed.Load() {
+	isAllowed := n <= 0 || j.used.Load()+n <= j.allowed.Load()
+	if isAllowed && take() {
 		return nil
 	}
-	return j.await(ctx, request{bytes: bytes + bytes/8}) // the next calls need no lock
+	r := &request{job: j, bytes: n, fallback: fallback, takeFailed: isAllowed}
+	for {
+		if err := r.await(ctx); err != nil {
+			return err
+		}
+		if take() {
+			return nil
+		}
+		r.takeFailed = true
+	}
 }
 
-// TryReserve is Reserve for memory that j can do without, and never waits. It reserves half as much
-// again, so that j does not soon have to wait because of it.
+// TryReserve reports whether j may use n more bytes that it can do without. It reserves half as
+// much again, so that j does not soon have to wait because of them.
+//
+// Stalled jobs count here, or the buffers of one open cursor after the other would fill the budget.
 func (j *Job) TryReserve(n int64) bool {
 	if j == nil {
 		return true
 	}
-	bytes := (j.used.Load() + n) / 2 * 3
-	if bytes <= j.allowed.Load() {
+	bytes := j.used.Load() + n
+	wish := bytes / 2 * 3
+	if wish <= j.allowed.Load() {
 		return true
 	}
-	j.scheduler.mu.Lock()
-	defer j.scheduler.mu.Unlock()
+	s := j.scheduler
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if j.parts == 0 {
+		return true
+	}
+	now := s.now()
+	j.stalled = false
+	j.count(now)
+	var large []*budget
 	for _, b := range j.budgets() {
-		b.count()
-		if j.parts > 0 && !b.allowsOptional(j, bytes) {
+		others := b.others(j)
+		others.shared += others.idle
+		if b.limit == 0 || wish <= b.share(others) {
+			continue
+		}
+		hasOwned := j.claims[b.index].ownedUntil != 0
+		mayBegin := others.stalled <= b.shared && !b.hasQueue(now)
+		if !b.admits(j, now) || !hasOwned && !mayBegin {
 			return false
 		}
+		if others.total > 0 && bytes > b.limit-others.total {
+			return false
+		}
+		large = append(large, b)
 	}
-	j.setReserved(max(j.reserved, bytes))
+	j.grant(bytes, wish, large, now)
 	return true
 }
 
-// Own waits until j owns its budgets. It is for a job that was refused memory which others have.
-func (j *Job) Own(ctx context.Context) error { return j.await(ctx, request{exclusive: true}) }
+// count counts the budgets of j.
+func (j *Job) count(now time.Duration) {
+	for _, b := range j.budgets() {
+		b.count(now)
+	}
+}
+
+// grant reserves some bytes for j, or as much of a larger wish as is free. In the large budgets
+// that is more than its share.
+func (j *Job) grant(bytes, wish int64, large []*budget, now time.Duration) {
+	room := [2]int64{math.MaxInt64, math.MaxInt64}
+	for _, b := range j.budgets() {
+		if b.limit > 0 {
+			room[b.index] = b.share(b.others(j))
+		}
+	}
+	for _, b := range large {
+		room[b.index] = b.limit - b.others(j).total
+		b.admit(j, now)
+		j.scheduler.startMonitor()
+	}
+	j.setReserved(max(j.reserved, bytes, min(wish, room[0], room[1])))
+	j.peak.Store(max(j.peak.Load(), bytes))
+}
 
 // BeginPlan waits until a plan may start. EndPlan must follow, also after an error.
 //
@@ -127,7 +191,12 @@ func (j *Job) BeginPlan(ctx context.Context, estimate func() int64) error {
 	if !s.shared.Load() {
 		return nil
 	}
-	return j.Reserve(ctx, min(estimate(), most))
+	// Spill makes sure that the plan does not wait long for memory that it may never need.
+	err := j.Acquire(ctx, min(estimate(), most), Spill, func() bool { return true })
+	if errors.Is(err, ErrRefused) {
+		return nil
+	}
+	return err
 }
 
 // EndPlan follows when a plan has released its memory.
@@ -145,114 +214,12 @@ func (j *Job) EndPlan() {
 
 // releaseMemory passes on the ownership, and what j has reserved but does not use.
 func (j *Job) releaseMemory() {
-	s := j.scheduler
 	j.setReserved(0)
-	j.disown()
-	if s.released != nil {
-		close(s.released)
-		s.released = nil
-	}
-	s.grantRequests()
-}
-
-func (j *Job) disown() {
 	for _, b := range j.budgets() {
 		if b.owner == j {
 			b.owner = nil
 		}
 	}
-}
-
-func (j *Job) await(ctx context.Context, need request) error {
-	r := j.submit(need)
-	if r == nil {
-		return nil
-	}
-	select {
-	case <-r.ended:
-		return nil
-	case <-ctx.Done():
-	}
-	s := j.scheduler
-	s.mu.Lock()
-	r.waiters--
-	if r.waiters == 0 && j.request == r {
-		j.endRequest()
-	}
-	s.mu.Unlock()
-	return context.Cause(ctx)
-}
-
-// submit returns nil if need is granted at once, or else the request to wait for.
-func (j *Job) submit(need request) *request {
-	s := j.scheduler
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if j.parts == 0 {
-		return nil
-	}
-	j.stalled = false
-	s.memory.count()
-	if j.request == nil && j.tryGrant(&need) {
-		return nil
-	}
-	if j.request == nil {
-		j.request = &request{ended: make(chan struct{})}
-		s.requests++
-	}
-	r := j.request
-	r.bytes, r.exclusive = max(r.bytes, need.bytes), r.exclusive || need.exclusive
-	r.waiters++
-	j.pause()
-	j.updateWaits(s.now())
-	s.grantRequests()
-	s.startMonitor()
-	return r
-}
-
-// tryGrant grants r if both budgets allow it. That of the engine must have been counted.
-func (j *Job) tryGrant(r *request) bool {
-	j.user.quota.count()
-	var toOwn []*budget
-	for _, b := range j.budgets() {
-		if b.allows(j, r) {
-			continue
-		}
-		if !b.mayOwn(j) {
-			return false
-		}
-		toOwn = append(toOwn, b)
-	}
-	for _, b := range toOwn {
-		b.owner = j
-	}
-	j.setReserved(max(j.reserved, r.bytes))
-	return true
-}
-
-// grantRequests grants all that it can, to the oldest jobs first.
-func (s *Scheduler) grantRequests() {
-	if s.requests == 0 {
-		return
-	}
-	s.memory.count()
-	for _, j := range s.memory.jobs {
-		if j.request != nil && j.tryGrant(j.request) {
-			j.endRequest()
-			s.memory.count()
-		}
-	}
-	if s.requests > 0 {
-		s.markWanted()
-	}
-}
-
-func (j *Job) endRequest() {
-	if j.request == nil {
-		return
-	}
-	close(j.request.ended)
-	j.request, j.checked = nil, false
-	j.scheduler.requests--
-	j.updateWaits(j.scheduler.now())
+	j.scheduler.releases++
+	j.scheduler.decideRequests()
 }

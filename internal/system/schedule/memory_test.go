@@ -17,7 +17,7 @@ func runPlan(ctx context.Context, j *Job, bytes int64, f func()) error {
 	if err := j.BeginPlan(ctx, func() int64 { return 0 }); err != nil {
 		return err
 	}
-	if err := j.Reserve(ctx, bytes); err != nil {
+	if err := j.Acquire(ctx, bytes, Fail, func() bool { return true }); err != nil {
 		return err
 	}
 	j.Use(bytes)
@@ -54,7 +54,7 @@ func TestLargeJobsRunOneAfterTheOtherAndSmallOnesPass(t *testing.T) {
 		if s := m.Stats(); s.ForMemory != 3 || s.Memory != 1000 {
 			t.Errorf("%+v", s)
 		}
-		for _, bytes := range []int64{200, 20} {
+		for _, bytes := range []int64{150, 20} {
 			if waited := waitTime(m.startPlan(ctx, 1, bytes, 10*time.Millisecond)); waited > 0 {
 				t.Errorf("%d bytes wait for %v", bytes, waited)
 			}
@@ -63,6 +63,44 @@ func TestLargeJobsRunOneAfterTheOtherAndSmallOnesPass(t *testing.T) {
 			if waited := waitTime(began); waited < time.Second || waited > 1100*time.Millisecond {
 				t.Errorf("job %d begins %v after the one before", i+1, waited)
 			}
+		}
+	})
+}
+
+func TestJobsThatFitTogetherOverlap(t *testing.T) {
+	simulate(t, 2, func(ctx context.Context, m *machine) {
+		for i := range 5 {
+			if waited := waitTime(m.startPlan(ctx, 1, 320, time.Hour)); waited > ownedTime+stallPeriod {
+				t.Errorf("job %d waits for %v", i, waited)
+			}
+		}
+	})
+}
+
+func TestJobsThatLackMemoryHoldUpNoSmallerOne(t *testing.T) {
+	simulate(t, 2, func(ctx context.Context, m *machine) {
+		m.startPlan(ctx, 1, 1000, time.Hour)
+		for range 4 {
+			m.startPlan(ctx, 1, 1200, time.Second)
+		}
+		if waited := waitTime(m.startPlan(ctx, 1, 500, time.Second)); waited > ownedTime+stallPeriod {
+			t.Errorf("the wait takes %v", waited)
+		}
+	})
+}
+
+func TestAJobWithLocksPassesTheQueue(t *testing.T) {
+	simulate(t, 2, func(ctx context.Context, m *machine) {
+		for range 20 {
+			m.startPlan(ctx, 1, 1000, 500*time.Millisecond)
+		}
+		began := make(chan struct{})
+		m.start(ctx, 1, func(ctx context.Context, j *Job) {
+			j.NoteLocks()
+			_ = runPlan(ctx, j, 1000, func() { close(began) })
+		})
+		if waited := waitTime(began); waited > 600*time.Millisecond {
+			t.Errorf("the wait takes %v", waited)
 		}
 	})
 }
@@ -81,14 +119,17 @@ func TestAUserDoesNotWaitForAllLargeJobsOfAnother(t *testing.T) {
 func TestNobodyWaitsForAJobThatHasStalled(t *testing.T) {
 	simulate(t, 2, func(ctx context.Context, m *machine) {
 		m.start(ctx, 1, func(ctx context.Context, j *Job) {
-			_ = runPlan(ctx, j, 1000, func() {
-				<-j.Wanted()
-				<-ctx.Done()
-			})
+			_ = runPlan(ctx, j, 1000, func() { <-j.Wanted() })
 		})
 		synctest.Wait()
 		if waited := waitTime(m.startPlan(ctx, 1, 500, time.Millisecond)); waited > 2*stallPeriod {
 			t.Errorf("the wait takes %v", waited)
+		}
+		if used := m.Stats().Memory; used < 1000 {
+			t.Errorf("the first job was asked for memory that nobody lacks: %d bytes are used", used)
+		}
+		if waited := waitTime(m.startPlan(ctx, 1, 1200, time.Millisecond)); waited > stallPeriod {
+			t.Errorf("the wait for its memory takes %v", waited)
 		}
 	})
 }
@@ -101,9 +142,7 @@ func (m *machine) awaitInVain(ctx context.Context, bytes int64) chan struct{} {
 		defer close(gaveUp)
 		j.Use(bytes)
 		defer j.Use(-bytes)
-		for again := true; again; {
-			again, _ = j.AwaitRelease(ctx)
-		}
+		_ = j.Acquire(ctx, 1, Fail, func() bool { return false })
 	})
 	synctest.Wait()
 	return gaveUp
@@ -124,7 +163,7 @@ func TestAJobWaitsForAReleaseAsLongAsThereIsHope(t *testing.T) {
 	})
 	simulate(t, 2, func(ctx context.Context, m *machine) {
 		older := m.awaitInVain(ctx, 900)
-		if waited := waitTime(m.awaitInVain(ctx, 900)); waited > 0 || waitTime(older) == 0 {
+		if waited := waitTime(m.awaitInVain(ctx, 900)); waited > ownedTime+stallPeriod || waitTime(older) == 0 {
 			t.Errorf("of two that wait for each other, the younger gives up after %v", waited)
 		}
 	})
@@ -195,17 +234,29 @@ func TestJobsOnSeveralNodesEndInAnyCase(t *testing.T) {
 func runStages(ctx context.Context, nodes []*machine, ticket Ticket, sizes, delays []int) {
 	for stage := range 2 {
 		var parts sync.WaitGroup
+		kept := make([]int64, len(nodes))
 		for i, m := range nodes {
 			ctx, job := m.Begin(ctx, ticket, 0)
 			defer job.End()
 			bytes := int64(sizes[stage*len(nodes)+i])
-			defer job.Use(-bytes / 2)
+			defer func() { m.keepOutput(job, -kept[i]) }()
 			parts.Go(func() {
 				time.Sleep(time.Duration(delays[i]) * time.Millisecond)
 				_ = runPlan(ctx, job, bytes, func() { m.compute(ctx, 5*time.Millisecond) })
-				job.Use(bytes / 2) // the output
+				kept[i] = m.keepOutput(job, bytes/2)
 			})
 		}
 		parts.Wait()
 	}
+}
+
+// keepOutput keeps the output of a stage in memory, and returns its bytes. As in package distribute,
+// it goes to disk instead if outputs would leave less than a third to the operators.
+func (m *machine) keepOutput(j *Job, bytes int64) int64 {
+	if m.outputs.Add(bytes) > m.memory.limit/3*2 && bytes > 0 {
+		m.outputs.Add(-bytes)
+		return 0
+	}
+	j.Use(bytes)
+	return bytes
 }

@@ -36,9 +36,9 @@ type Scheduler struct {
 	virtualTime   time.Duration // the greatest user.cpu that has won a turn by priority
 	revoker       alarm
 
-	memory   budget        // has all jobs
-	requests int           // the number of jobs with a request for memory
-	released chan struct{} // closed when a plan or a job ends; nil if nobody waits for that
+	memory   budget // has all jobs
+	requests int    // the number of those that wait
+	releases int    // counts the occasions on which memory may have become free
 	monitor  alarm
 }
 
@@ -51,7 +51,7 @@ type user struct {
 // New returns a scheduler for a number of threads, and a budget in bytes.
 func New(threads int, memory int64) *Scheduler {
 	s := &Scheduler{threads: threads, epoch: time.Now(), users: map[int64]*user{}, threadTime: threadTime}
-	s.memory.limit, s.procs = memory, runtime.GOMAXPROCS(0)
+	s.memory, s.procs = engineBudget(memory), runtime.GOMAXPROCS(0)
 	s.revoker = alarm{mu: &s.mu, delay: gracePeriod, ring: s.revokeTurns}
 	s.monitor = alarm{mu: &s.mu, delay: stallPeriod, ring: s.findStalls}
 	return s
@@ -64,6 +64,8 @@ type Ticket struct {
 	User  int64         `json:",omitempty"`
 	Order int64         // older jobs have less; 0 asks for a new job
 	CPU   time.Duration `json:",omitempty"` // what the job has had on its coordinator
+
+	HasLocks bool `json:",omitempty"` // see Job.NoteLocks
 }
 
 // Background is the Ticket.User of compaction and repair. They get the share of one user.
@@ -89,6 +91,9 @@ func (s *Scheduler) Begin(ctx context.Context, t Ticket, quota int64) (context.C
 	}
 	j.parts++
 	j.cpu = max(j.cpu, t.CPU)
+	if t.HasLocks {
+		j.NoteLocks()
+	}
 	return ctx, j
 }
 
@@ -98,8 +103,7 @@ func (s *Scheduler) findOrAdd(t Ticket, quota int64) *Job {
 		u = new(user)
 		s.users[t.User] = u
 	}
-	// A quota cannot be overdrawn, so all but its owner must fit in the eighth that this leaves.
-	u.quota.limit = quota / 5 * 2
+	u.quota.setQuota(quota)
 	own, now := u.quota.jobs, time.Now()
 	if t.Order == 0 {
 		t.Order = now.Add(time.Duration(len(own)) * userDelay).UnixNano()
@@ -112,6 +116,7 @@ func (s *Scheduler) findOrAdd(t Ticket, quota int64) *Job {
 		return own[at]
 	}
 	j := &Job{scheduler: s, user: u, ticket: t, since: now.Sub(s.epoch)}
+	j.began, j.trimmed = j.since, j.since
 	j.allowed.Store(j.freeBytes())
 	s.noteArrival(j.since)
 	s.revokeForArrival(j.since)

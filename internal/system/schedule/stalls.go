@@ -7,7 +7,7 @@ const (
 	stallPeriod = 250 * time.Millisecond
 	minActivity = stallPeriod / 10
 
-	// reservationTime is the CPU time after which a job loses what it has reserved but does not use.
+	// reservationTime is the time after which a job loses what it has reserved but not used.
 	reservationTime = time.Second
 )
 
@@ -25,63 +25,36 @@ func (s *Scheduler) startMonitor() {
 	s.monitor.set()
 }
 
-// findStalls ends a stallPeriod. The next follows as long as a job waits or has stalled.
+// findStalls ends a stallPeriod. The next follows as long as a job waits, has stalled, or has owned
+// a budget.
 func (s *Scheduler) findStalls() {
-	now, anyStalled := s.now(), false
+	now, goesOn := s.now(), false
 	for _, j := range s.memory.jobs {
-		j.updateWaits(now)
-		if j.request != nil || !j.checked {
-			continue
+		if s.shared.Load() { // otherwise j is not timed
+			j.updateWaits(now)
+			if len(j.requests) == 0 && j.checked {
+				j.stalled = j.activeTime()-j.activity < minActivity
+			}
 		}
-		j.stalled = j.activeTime()-j.activity < minActivity
-		if j.stalled || j.cpu-j.reservedAt > reservationTime {
-			j.setReserved(j.used.Load())
-			j.disownIfNeedless()
-		}
-		anyStalled = anyStalled || j.stalled
+		j.trimReservation(now)
+		hasOwned := j.claims[0].ownedUntil != 0 || j.claims[1].ownedUntil != 0
+		goesOn = goesOn || j.stalled || hasOwned
 	}
-	s.grantRequests()
-	if s.requests > 0 || anyStalled {
+	s.releases++ // memory is also released within plans
+	s.decideRequests()
+	if goesOn || s.requests > 0 {
 		s.startMonitor()
 	}
 }
 
-// disownIfNeedless ends the ownership of a job that has stalled, or fits beside another owner.
-func (j *Job) disownIfNeedless() {
-	for _, b := range j.budgets() {
-		if b.owner != j {
-			continue
-		}
-		b.count()
-		if j.stalled || b.fitsBeside(b.active, j.size()) {
-			b.owner = nil
-		}
-	}
-}
-
-// Wanted returns a channel that is closed once j is not small, and another job waits for memory.
-// From then on, j should not let its reader hold it up.
-func (j *Job) Wanted() <-chan struct{} {
-	if j == nil {
-		return nil
-	}
-	j.scheduler.mu.Lock()
-	defer j.scheduler.mu.Unlock()
-	return j.wantedChannel()
-}
-
-func (j *Job) wantedChannel() chan struct{} {
-	if j.wanted == nil {
-		j.wanted = make(chan struct{})
-	}
-	return j.wanted
-}
-
-func (s *Scheduler) markWanted() {
-	for _, j := range s.memory.jobs {
-		if !j.isWanted && j.reason != ForMemory && j.used.Load() > j.limit()/32 {
-			j.isWanted = true
-			close(j.wantedChannel())
-		}
+// trimReservation leaves j the most that it has used of late. So a job that works in rounds finds
+// its memory again in the next.
+func (j *Job) trimReservation(now time.Duration) {
+	used := j.used.Load()
+	if j.stalled {
+		j.setReserved(used)
+	} else if now-j.trimmed >= reservationTime {
+		j.setReserved(min(j.reserved, j.peak.Swap(used)))
+		j.trimmed = now
 	}
 }

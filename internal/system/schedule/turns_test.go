@@ -23,6 +23,7 @@ type machine struct {
 	t             *testing.T
 	running       sync.WaitGroup
 	busy, busiest atomic.Int64
+	outputs       atomic.Int64 // see keepOutput
 }
 
 // simulate calls f with a machine that has a budget of 1,600 bytes, and waits for all its jobs.

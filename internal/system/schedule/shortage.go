@@ -1,0 +1,161 @@
+package schedule
+
+import (
+	"slices"
+	"time"
+)
+
+const (
+	// A job waits for one that has computed at most patience times as long, beside ownedTime. So it
+	// loses no more by waiting for an endless job than a few times what spilling would cost it.
+	patience = 4
+
+	// restartDelay is how long a job keeps its memory while it waits, if others lack memory too.
+	restartDelay = time.Second
+
+	// maxIdleWait is how long a job waits for memory that only stalled jobs have. They may be waiting
+	// for this very job.
+	maxIdleWait = 30 * time.Second
+)
+
+// resolve is decide for a job that is admitted, if other jobs leave less than its bytes of b.
+func (r *request) resolve(b *budget, bytes int64, now time.Duration) bool {
+	j := r.job
+	if !r.lacks {
+		r.lacks, r.lacksFrom, r.hopeAt = true, now, now
+	}
+	b.markWanted(j)
+	missing := bytes + b.others(j).total - b.limit
+	if soon := r.freedSoon(b); soon > 0 && soon >= missing {
+		r.hopeAt = now
+		return false
+	}
+	if r.fallback == Spill {
+		r.err = ErrRefused
+		return true
+	}
+	takeFailed := r.takeFailed && r.releases == j.scheduler.releases
+	if !takeFailed && missing <= b.overdraft {
+		return true
+	}
+	if r.mustRestart(b, now) {
+		r.err = ErrRestart
+		return true
+	}
+	if b.isBusy(j) {
+		r.hopeAt = now
+	}
+	if now-r.hopeAt < maxIdleWait && !r.isDeadlocked(b) {
+		return false
+	}
+	if r.takeFailed { // otherwise take gets one try
+		r.err = ErrRefused
+	}
+	return true
+}
+
+// freedSoon returns the memory of the jobs that are worth waiting for. These compute and are not
+// much longer than the job of r, or they are older and will spill in the end. Later arrivals do not
+// count, or the wait might never end.
+func (r *request) freedSoon(b *budget) (bytes int64) {
+	j := r.job
+	for _, other := range b.jobs {
+		if other == j || other.stalled || other.began > r.lacksFrom {
+			continue
+		}
+		isShort := len(other.requests) == 0 && other.cpu < ownedTime+patience*j.cpu
+		if isShort || other.isOlder(j) && other.lacksWith(Spill) {
+			bytes += other.size()
+		}
+	}
+	return bytes
+}
+
+// lacksWith reports whether j waits for memory that is not free, and has a fallback.
+func (j *Job) lacksWith(fallback Fallback) bool {
+	return slices.ContainsFunc(j.requests, func(r *request) bool { return r.lacks && r.fallback == fallback })
+}
+
+// mustRestart reports whether the job of r has to release its memory for another that lacks some.
+// Of those that can, the youngest does.
+func (r *request) mustRestart(b *budget, now time.Duration) bool {
+	j := r.job
+	if r.fallback != Restart || b.isSmall(j) || now-r.lacksFrom < restartDelay {
+		return false
+	}
+	isWanted := false
+	for _, other := range b.jobs {
+		if j.isOlder(other) && other.lacksWith(Restart) && !b.isSmall(other) {
+			return false
+		}
+		isWanted = isWanted || other != j && other.lacks()
+	}
+	return isWanted
+}
+
+// isBusy reports whether a job other than j computes, unless it is small and short.
+func (b *budget) isBusy(j *Job) bool {
+	return slices.ContainsFunc(b.jobs, func(other *Job) bool {
+		computes := other != j && !other.stalled && len(other.requests) == 0
+		return computes && (other.isLong() || !b.isSmall(other))
+	})
+}
+
+// OthersCompute reports whether a job other than j computes, unless it is small and short.
+func (j *Job) OthersCompute() bool {
+	j.scheduler.mu.Lock()
+	defer j.scheduler.mu.Unlock()
+	j.scheduler.startMonitor()
+	return j.scheduler.memory.isBusy(j)
+}
+
+// isDeadlocked reports whether all jobs that are not small lack memory and have no fallback, and
+// that of r is the youngest.
+func (r *request) isDeadlocked(b *budget) bool {
+	j := r.job
+	if r.fallback != Fail || b.isSmall(j) {
+		return false
+	}
+	others := 0
+	for _, other := range b.jobs {
+		if other == j || b.isSmall(other) {
+			continue
+		}
+		if !other.lacksWith(Fail) || j.isOlder(other) {
+			return false
+		}
+		others++
+	}
+	return others > 0
+}
+
+// Wanted returns a channel that is closed once j is not small, and another job lacks memory. From
+// then on, j should not let its reader hold it up.
+func (j *Job) Wanted() <-chan struct{} {
+	if j == nil {
+		return nil
+	}
+	j.scheduler.mu.Lock()
+	defer j.scheduler.mu.Unlock()
+	return j.wantedChannel()
+}
+
+func (j *Job) wantedChannel() chan struct{} {
+	if j.wanted == nil {
+		j.wanted = make(chan struct{})
+	}
+	return j.wanted
+}
+
+// markWanted tells the jobs that are not small that one lacks memory.
+func (b *budget) markWanted(lacking *Job) {
+	for _, j := range b.jobs {
+		if j.isWanted || j == lacking || len(j.requests) > 0 {
+			continue
+		}
+		if !b.isSmall(j) {
+			j.isWanted = true
+			close(j.wantedChannel())
+		}
+	}
+}
