@@ -22,10 +22,12 @@ type query struct {
 	ctx        context.Context
 	cancel     context.CancelCauseFunc
 	opt        Options
-	number     uint64 // no other query of the process has it
-	threads    int
+	number     uint64          // no other query of the process has it
+	threads    int             // the workers that the budget has room for: see chooseWorkers
+	crowded    bool            // they take a notable part of it
 	job        *schedule.Job   // may be nil
 	hasBegun   bool            // job.BeginPlan was called
+	text       int64           // see Memory.BatchBytes
 	rows       int             // rows of a batch; fewer than vector.Size for a large plan
 	background *sync.WaitGroup // goroutines besides the pipelines; they end with ctx
 
@@ -84,9 +86,9 @@ func (q *query) runPlan(n plan.Node, last func(plan.Node) sink) (err error) {
 	if plan.AnyNode(n, plan.RunsUserCode) {
 		q.job.MayWait()
 	}
-	q.threads = workersFor(n, q.given.ThreadCount(), q.opt.Memory)
-	const rowBytes = 16 // memory for a value of a vector
-	bytes := int64(plan.Size(n)*q.threads) * rowBytes
+	q.chooseWorkers(n)
+	q.text = q.opt.Memory.BatchBytes(q.threads)
+	bytes := int64(plan.Size(n)*q.threads) * valueBytes
 	q.hasBegun = true
 	err = q.job.BeginPlan(q.ctx, func() int64 { return bytes*vector.Size + optimize.Memory(n, q.opt.KeepsResult) })
 	if err != nil {
@@ -207,36 +209,18 @@ func (q *query) run(n plan.Node, src source, s sink) error {
 // time. The query owns the batches, and they are valid until f returns. w is the number of the
 // worker, from 0 up.
 func Each(ctx context.Context, n plan.Node, o Options, f func(w int, b *vector.Batch) error) error {
-	for {
-		begun, err := each(ctx, n, o, f)
-		mayRetry := !begun && o.Inputs == nil && errors.Is(err, ErrOutOfMemory)
-		if !mayRetry || !o.savesMemory() {
-			return err
-		}
-	}
-}
-
-// each is one attempt of Each. begun is false if it has failed before this node's part of n.
-func each(ctx context.Context, n plan.Node, o Options, f func(w int, b *vector.Batch) error) (begun bool, err error) {
 	var r restarts
-	err = r.run(ctx, o, func(q *query) error {
+	return r.run(ctx, n, o, func(q *query) error {
 		var s sink = eachSink(func(w int, b *vector.Batch) error {
 			r.noteRows()
-			return f(w, q.withGlobalSeq(b))
+			return q.withGlobalSeq(b).InParts(q.text, func(b *vector.Batch) error { return f(w, b) })
 		})
 		if o.AnyOrder {
 			s = anyOrder{s}
 		}
-		return q.start(n, func(n plan.Node) sink {
-			begun = true
-			return q.observe(n, nil, s)
-		})
+		return q.start(n, func(n plan.Node) sink { return q.observe(n, nil, s) })
 	})
-	return begun, err
 }
-
-// savesMemory reports whether the next attempt distributes the plan in a way that needs less memory.
-func (o Options) savesMemory() bool { return o.Remote != nil && o.Remote.SaveMemory() }
 
 // eachSink calls a function for every batch.
 type eachSink func(w int, b *vector.Batch) error
@@ -308,7 +292,7 @@ type Trial struct {
 	NoStages    bool    // other nodes run only plan.Remote
 }
 
-// ThreadCount returns the number of workers of the query.
+// ThreadCount returns the most workers that the query may have.
 func (o Options) ThreadCount() int {
 	if o.Threads > 0 {
 		return o.Threads

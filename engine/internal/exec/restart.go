@@ -5,18 +5,29 @@ import (
 	"errors"
 	"sync/atomic"
 	"time"
+
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
-// restarts runs a plan again that has failed only because other statements have memory or disk
-// space. That is possible until the plan has passed on a row.
+// restarts runs a plan again, until it has passed on a row, if the next attempt can succeed:
+//
+//   - Other statements have needed its memory, or have filled the disk.
+//   - Fewer workers, or another distribution over the nodes, need less memory.
+//   - A mapped file cannot be read any more. Its table then finds the values elsewhere, or says what
+//     is damaged.
 type restarts struct {
+	n       plan.Node
+	o       Options
+	q       *query  // the running or last attempt
+	memory  *Memory // its whole budget
+	cancel  context.CancelCauseFunc
 	hasRows atomic.Bool
-	cancel  context.CancelCauseFunc // ends the running attempt
-	memory  *Memory                 // that of the running attempt
 
+	hasEffects bool // of functions, which must not be repeated
+	hadFault   bool
 	lackedDisk bool        // an attempt has failed for that, so the next do not spill for others
 	hasDisk    atomic.Bool // the attempt holds spool.Space.Lock
-	o          Options
 }
 
 // errGaveWay ends an attempt whose memory other statements need.
@@ -27,36 +38,61 @@ type errGaveWay struct {
 
 func (e *errGaveWay) Unwrap() error { return e.error }
 
-// run calls attempt with a new query each time, and ends that.
-func (r *restarts) run(ctx context.Context, o Options, attempt func(*query) error) error {
-	r.o = o
+// run calls attempt with a new query for n each time, and ends that.
+func (r *restarts) run(ctx context.Context, n plan.Node, o Options, attempt func(*query) error) error {
+	r.n, r.o, r.hasEffects = n, o, plan.AnySideEffects(n)
 	defer r.unlockDisk()
 	for {
 		err := r.runOnce(ctx, attempt)
 		if err == nil || r.hasRows.Load() {
 			return err
 		}
-		if !r.awaitRoom(ctx, err) {
-			if ctx.Err() != nil && errors.Is(err, ErrOutOfMemory) {
-				return context.Cause(ctx)
-			}
+		if again, err := r.prepare(ctx, err); !again {
 			return err
 		}
+		o.Stats.forget(n)
 	}
 }
 
 func (r *restarts) runOnce(ctx context.Context, attempt func(*query) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
-	q := newQuery(ctx, cancel, r.o)
-	defer q.end()
-	if m := q.opt.Memory; m != nil {
-		r.cancel, r.memory, m.restarts = cancel, m, r
+	r.q = newQuery(ctx, cancel, r.o)
+	defer r.q.end()
+	if m := r.q.opt.Memory; m != nil {
+		r.memory, r.cancel, m.restarts = m, cancel, r
 	}
-	err := attempt(q)
+	err := attempt(r.q)
 	if cause, ok := errors.AsType[*errGaveWay](context.Cause(ctx)); ok && err != nil {
 		return cause
 	}
 	return err
+}
+
+// prepare reports whether another attempt follows a failure, and waits for what that has lacked.
+// Otherwise it returns the error of the plan.
+func (r *restarts) prepare(ctx context.Context, failure error) (again bool, err error) {
+	if task.IsFault(failure) && !r.hadFault {
+		r.hadFault = true
+		return true, nil
+	}
+	refusal, ok := errors.AsType[*ErrMemory](failure)
+	if !ok {
+		return false, failure
+	}
+	memory := r.o.Memory.For(ctx)
+	defer memory.close()
+	if gaveWay, ok := errors.AsType[*errGaveWay](failure); ok {
+		err := memory.Grow(gaveWay.need, refusal.What)
+		return err == nil, err
+	}
+	if refusal.TempIsFull && r.isPossible() && r.awaitDisk(ctx, memory) {
+		return true, nil
+	}
+	if err := context.Cause(ctx); err != nil {
+		return false, err
+	}
+	isCoordinator := r.o.Remote != nil && r.o.Inputs == nil
+	return r.q.retryWithFewWorkers(r.n, &r.o, failure) || isCoordinator && r.o.Remote.SaveMemory(), failure
 }
 
 // noteRows must be called before a row leaves the plan.
@@ -67,28 +103,14 @@ func (r *restarts) noteRows() {
 	}
 }
 
-// isPossible reports whether the plan can still restart. r may be nil.
-func (r *restarts) isPossible() bool { return r != nil && !r.hasRows.Load() }
+// isPossible reports whether the plan can restart for others. r may be nil.
+func (r *restarts) isPossible() bool { return r != nil && !r.hasRows.Load() && !r.hasEffects }
 
 // giveWay ends the running attempt, which was refused n more bytes. It returns the cause.
 func (r *restarts) giveWay(refusal error, n int64) error {
 	err := &errGaveWay{refusal, r.memory.Used() + n}
 	r.cancel(err)
 	return err
-}
-
-// awaitRoom waits for what the failed attempt has lacked, and reports whether to make another.
-func (r *restarts) awaitRoom(ctx context.Context, failure error) bool {
-	memory := r.o.Memory.For(ctx)
-	if gaveWay, ok := errors.AsType[*errGaveWay](failure); ok && ctx.Err() == nil {
-		defer memory.close()
-		return memory.Grow(gaveWay.need, "a query") == nil
-	}
-	refusal, ok := errors.AsType[*ErrMemory](failure)
-	if !ok || !refusal.TempIsFull {
-		return false
-	}
-	return memory != nil && memory.job.HasOverlapped() && r.awaitDisk(ctx, memory)
 }
 
 // diskPoll is the time between two looks at the disk space that others have.
@@ -98,6 +120,9 @@ const diskPoll = 50 * time.Millisecond
 // or none of them computes. The first failure always gets another attempt, since the files that
 // caused it may be gone by now.
 func (r *restarts) awaitDisk(ctx context.Context, memory *Memory) bool {
+	if memory == nil || !memory.job.HasOverlapped() {
+		return false
+	}
 	space, isFirst := r.o.Space, !r.lackedDisk
 	r.lackedDisk = true
 	hasRoom := func() bool {

@@ -3,7 +3,6 @@ package exec
 import (
 	"cmp"
 	"context"
-	"errors"
 	"io"
 	"sync"
 	"sync/atomic"
@@ -44,9 +43,6 @@ const (
 
 // Start runs n. The rows wait in the Stream until they are read. The query pauses when it is far
 // ahead of the reader. It ends when ctx ends or the Stream is closed.
-//
-// If a mapped file cannot be read any more, and the reader has got no rows yet, Start retries n
-// once. Its tables then find the values elsewhere, or say what is damaged.
 func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 	ctx, cancel := context.WithCancelCause(ctx)
 	s := &Stream{fields: n.Fields(), cancel: cancel, ch: make(chan waiting, 16), memory: o.Memory.For(ctx)}
@@ -68,14 +64,7 @@ func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 	}
 	task.Go(&s.running, func() error {
 		defer end.overflow.close()
-		r := &end.restarts
-		err := r.run(ctx, o, attempt)
-		if task.IsFault(err) && r.isPossible() {
-			err = r.run(ctx, o, attempt)
-		}
-		for errors.Is(err, ErrOutOfMemory) && r.isPossible() && o.savesMemory() {
-			err = r.run(ctx, o, attempt)
-		}
+		err := end.restarts.run(ctx, n, o, attempt)
 		return cmp.Or(err, end.sendOverflow(ctx, true))
 	}, func(err error) {
 		s.err = err

@@ -110,7 +110,8 @@ func (j *Job) Acquire(ctx context.Context, n int64, fallback Fallback, take func
 // TryReserve reports whether j may use n more bytes that it can do without. It reserves half as
 // much again, so that j does not soon have to wait because of them.
 //
-// Stalled jobs count here, or the buffers of one open cursor after the other would fill the budget.
+// Such memory gets only half of the shared part, and stalled jobs count. Otherwise the buffers of one
+// open cursor after the other would fill the budget.
 func (j *Job) TryReserve(n int64) bool {
 	if j == nil {
 		return true
@@ -132,12 +133,12 @@ func (j *Job) TryReserve(n int64) bool {
 	var large []*budget
 	for _, b := range j.budgets() {
 		others := b.others(j)
-		others.shared += others.idle
+		others.shared = 2 * (others.shared + others.idle)
 		if b.limit == 0 || wish <= b.share(others) {
 			continue
 		}
 		hasOwned := j.claims[b.index].ownedUntil != 0
-		mayBegin := others.stalled <= b.shared && !b.hasQueue(now)
+		mayBegin := others.stalled <= b.shared/4 && !b.hasQueue(now)
 		if !b.admits(j, now) || !hasOwned && !mayBegin {
 			return false
 		}
