@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/types/times"
 	"github.com/eau2db/eau2/sor"
@@ -87,7 +88,7 @@ func (c *Cache) rangeSize(l *textLayout) int64 {
 // returns nil if one node must read them, which will also report any error.
 func (c *Cache) shareText(ctx context.Context, s *sample, cols []int) (*textTable, *losses) {
 	key, _ := s.key() // the sample has had one
-	known, version := &c.entry(key).layout, versionOf(s.path, nil)
+	known, version := &c.entry(key, s.path).layout, versionOf(s.path, nil)
 	l := known.Load()
 	if l == nil || l.version != version {
 		l = c.layoutOf(ctx, s, version, false)
@@ -202,7 +203,8 @@ func (c *Cache) serveSurvey(ctx context.Context, request []byte, out func([]byte
 func (t *textTable) statsOf(ctx context.Context, ranges []int) ([][]column.Stats, error) {
 	stats := make([][]column.Stats, len(ranges))
 	g, ctx := task.WithContext(ctx)
-	g.SetLimit(t.cache.loader.Runner.Options(ctx).ThreadCount())
+	o := t.cache.loader.Runner.Options(ctx)
+	g.SetLimit(schedule.Workers(o.ThreadCount(), o.Memory.Limit(), t.WorkerBytes(t.cols, o.Memory.Limit())))
 	for i, r := range ranges {
 		g.Go(func() error {
 			columns, err := t.read(ctx, r, false)
