@@ -88,22 +88,32 @@ func (q *query) runPlan(n plan.Node, last func(plan.Node) sink) (err error) {
 	}
 	q.chooseWorkers(n)
 	q.text = q.opt.Memory.BatchBytes(q.threads)
-	bytes := int64(plan.Size(n)*q.threads) * valueBytes
+	if err := q.reserveColumns(n); err != nil {
+		return err
+	}
+	return q.feed(n, last(n))
+}
+
+// reserveColumns waits until n may start, and chooses the rows of its batches.
+func (q *query) reserveColumns(n plan.Node) error {
+	m, bytes := q.opt.Memory, int64(plan.Size(n)*q.threads)*valueBytes
+	q.rows = cmp.Or(q.opt.Trial.BatchRows, vector.Size)
+	for m != nil && bytes*int64(q.rows) > m.limit/4 && q.rows > 1 { // the operators need memory, too
+		q.rows /= 2
+	}
+	// An open cursor keeps its batches, so it takes long ones only if the budget has them to spare.
+	mayBeCursor := q.opt.MayStall && !optimize.HoldsRows(n)
+	if mayBeCursor && !q.job.TryReserve(bytes*int64(q.rows)) {
+		q.rows = min(q.rows, efficientRows)
+	}
 	q.hasBegun = true
-	err = q.job.BeginPlan(q.ctx, func() int64 { return bytes*vector.Size + optimize.Memory(n, q.opt.KeepsResult) })
+	err := q.job.BeginPlan(q.ctx, func() int64 { return bytes*int64(q.rows) + optimize.Memory(n, q.opt.KeepsResult) })
 	if err != nil {
 		return err
 	}
-	for q.rows = cmp.Or(q.opt.Trial.BatchRows, vector.Size); ; q.rows /= 2 {
-		share := bytes * int64(q.rows)
-		if m := q.opt.Memory; m != nil && share > m.limit/4 && q.rows > 1 {
-			continue // the operators need memory, too
-		}
-		err := q.opt.Memory.Grow(share, "the columns of a query")
-		if err == nil {
-			return q.feed(n, last(n))
-		}
-		if q.rows == 1 || q.ctx.Err() != nil {
+	for ; ; q.rows /= 2 {
+		err := m.Grow(bytes*int64(q.rows), "the columns of a query")
+		if err == nil || q.rows == 1 || q.ctx.Err() != nil {
 			return err
 		}
 	}

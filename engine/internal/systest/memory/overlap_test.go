@@ -90,8 +90,8 @@ func TestOfTwoQueriesThatLackEachOthersMemoryOneRestarts(t *testing.T) {
 }
 
 func TestOfTwoQueriesThatLackEachOthersDiskOneRestarts(t *testing.T) {
-	e := OpenEngine(t, Options{Memory: 8 << 20, Threads: 1, TempLimit: 40 << 20})
-	query := "SELECT COUNT(*), MAX(n) FROM (SELECT ROW_NUMBER() OVER (ORDER BY MD5(MEET(i, 150000)::TEXT)) n FROM RANGE(300000) r(i))"
+	e := OpenEngine(t, Options{Memory: 8 << 20, Threads: 1, TempLimit: 44 << 20})
+	query := "SELECT COUNT(*), MAX(n) FROM (SELECT ROW_NUMBER() OVER (ORDER BY MD5(MEET(i, 290000)::TEXT)) n FROM RANGE(300000) r(i))"
 	if calls := checkTwoThatMeet(t, e, query); calls < 3 {
 		t.Errorf("the queries have run %d times", calls)
 	}
@@ -134,9 +134,8 @@ func TestManyIdleCursorsLeaveMostOfTheMemory(t *testing.T) {
 		}
 		defer rows.Close()
 	}
-	if used := Core(e).Runner.Scheduler.Stats().Memory; used > 48<<20 {
+	if used := Core(e).Runner.Scheduler.Stats().Memory; used > 32<<20 {
 		t.Errorf("the cursors have %d bytes", used)
 	}
-	t.Log(Core(e).Runner.Scheduler.Stats().Memory>>10)
 	RunAll(t, e, strings.Replace(longList, "130000", "400000", 1))
 }
