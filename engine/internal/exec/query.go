@@ -37,8 +37,9 @@ type query struct {
 	pruner         *pruner                        // prunes the next scan for a top-k
 	disk           *spillState                    // nil without a budget
 
-	result plan.Node   // the operator whose rows go to a Stream, or nil
-	losses *loss.Tally // counts for the pipelines that end next; may be nil
+	result      plan.Node    // the operator whose rows go to a Stream, or nil
+	awaitReader func() error // see chanSink.awaitReader; may be nil
+	losses      *loss.Tally  // counts for the pipelines that end next; may be nil
 
 	given  Options     // opt before the query has changed it
 	checks *joinChecks // nil unless the plan has some
@@ -87,22 +88,32 @@ func (q *query) runPlan(n plan.Node, last func(plan.Node) sink) (err error) {
 	}
 	q.chooseWorkers(n)
 	q.text = q.opt.Memory.BatchBytes(q.threads)
-	bytes := int64(plan.Size(n)*q.threads) * valueBytes
+	if err := q.reserveColumns(n); err != nil {
+		return err
+	}
+	return q.feed(n, last(n))
+}
+
+// reserveColumns waits until n may start, and chooses the rows of its batches.
+func (q *query) reserveColumns(n plan.Node) error {
+	m, bytes := q.opt.Memory, int64(plan.Size(n)*q.threads)*valueBytes
+	q.rows = cmp.Or(q.opt.Trial.BatchRows, vector.Size)
+	for m != nil && bytes*int64(q.rows) > m.limit/4 && q.rows > 1 { // the operators need memory, too
+		q.rows /= 2
+	}
+	// An open cursor keeps its batches, so it takes long ones only if the budget has them to spare.
+	mayBeCursor := q.opt.MayStall && !optimize.HoldsRows(n)
+	if mayBeCursor && !q.job.TryReserve(bytes*int64(q.rows)) {
+		q.rows = min(q.rows, efficientRows)
+	}
 	q.hasBegun = true
-	err = q.job.BeginPlan(q.ctx, func() int64 { return bytes*vector.Size + optimize.Memory(n, q.opt.KeepsResult) })
+	err := q.job.BeginPlan(q.ctx, func() int64 { return bytes*int64(q.rows) + optimize.Memory(n, q.opt.KeepsResult) })
 	if err != nil {
 		return err
 	}
-	for q.rows = cmp.Or(q.opt.Trial.BatchRows, vector.Size); ; q.rows /= 2 {
-		share := bytes * int64(q.rows)
-		if m := q.opt.Memory; m != nil && share > m.limit/4 && q.rows > 1 {
-			continue // the operators need memory, too
-		}
-		err := q.opt.Memory.Grow(share, "the columns of a query")
-		if err == nil {
-			return q.feed(n, last(n))
-		}
-		if q.rows == 1 || q.ctx.Err() != nil {
+	for ; ; q.rows /= 2 {
+		err := m.Grow(bytes*int64(q.rows), "the columns of a query")
+		if err == nil || q.rows == 1 || q.ctx.Err() != nil {
 			return err
 		}
 	}
@@ -209,39 +220,17 @@ func (q *query) run(n plan.Node, src source, s sink) error {
 // time. The query owns the batches, and they are valid until f returns. w is the number of the
 // worker, from 0 up.
 func Each(ctx context.Context, n plan.Node, o Options, f func(w int, b *vector.Batch) error) error {
-	for {
-		again, err := each(ctx, n, &o, f)
-		if !again {
-			return err
+	var r restarts
+	return r.run(ctx, n, o, func(q *query) error {
+		var s sink = eachSink(func(w int, b *vector.Batch) error {
+			r.noteRows()
+			return q.withGlobalSeq(b).InParts(q.text, func(b *vector.Batch) error { return f(w, b) })
+		})
+		if o.AnyOrder {
+			s = anyOrder{s}
 		}
-	}
-}
-
-// each is one attempt of Each. again says that the next one, with the new o, needs less memory.
-func each(ctx context.Context, n plan.Node, o *Options, f func(int, *vector.Batch) error) (again bool, err error) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	q := newQuery(ctx, cancel, *o)
-	defer q.end()
-	var hasRows atomic.Bool
-	var s sink = eachSink(func(w int, b *vector.Batch) error {
-		if !hasRows.Load() {
-			hasRows.Store(true)
-		}
-		return q.withGlobalSeq(b).InParts(q.text, func(b *vector.Batch) error { return f(w, b) })
+		return q.start(n, func(n plan.Node) sink { return q.observe(n, nil, s) })
 	})
-	if o.AnyOrder {
-		s = anyOrder{s}
-	}
-	begun := false // with this node's part of n
-	err = q.start(n, func(n plan.Node) sink {
-		begun = true
-		return q.observe(n, nil, s)
-	})
-	if begun {
-		return !hasRows.Load() && q.retryWithFewWorkers(n, o, err), err
-	}
-	isCoordinator := o.Remote != nil && o.Inputs == nil
-	return errors.Is(err, ErrOutOfMemory) && isCoordinator && o.Remote.SaveMemory(), err
 }
 
 // eachSink calls a function for every batch.

@@ -41,7 +41,7 @@ type Admitter interface {
 
 const (
 	freeRoom   = 64 << 10  // bytes for which the budget is not asked
-	stepRoom   = 1 << 20   // bytes that are reserved from it at a time
+	stepRoom   = 1 << 20   // the most bytes that are reserved from it in advance
 	sharedRoom = 32 << 20  // bytes for all batches that an operator's workers have in progress
 	rowRoom    = 128 << 20 // bytes for one row
 )
@@ -73,11 +73,7 @@ func (r *Room) Take(n int) error {
 	if r.left -= n; r.left >= 0 {
 		return nil
 	}
-	step := stepRoom
-	if r.run == nil { // a query may keep many of these
-		step = min(step, max(r.taken, freeRoom))
-	}
-	more := max(-r.left, step)
+	more := max(-r.left, min(max(r.taken, freeRoom), stepRoom)) // a worker keeps it while its reader pauses
 	if r.taken+more > r.most {
 		return ErrRoom
 	}
