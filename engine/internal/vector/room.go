@@ -33,6 +33,12 @@ type Room struct {
 	shared  []Shared
 }
 
+// BatchBudget is a column.Budget that limits what each worker has for itself.
+type BatchBudget interface {
+	// BatchBytes returns that limit for each of some workers.
+	BatchBytes(workers int) int64
+}
+
 // Admitter limits how many workers compute large rows at the same time.
 type Admitter interface {
 	// Admit waits until the worker may take some bytes for one row.
@@ -50,7 +56,7 @@ const (
 // have had no effect.
 func NewRoom(budget column.Budget, run func(*Batch) error) *Room {
 	share := int64(sharedRoom / runtime.GOMAXPROCS(0))
-	if limited, ok := budget.(interface{ BatchBytes(workers int) int64 }); ok {
+	if limited, ok := budget.(BatchBudget); ok {
 		share = min(share, limited.BatchBytes(runtime.GOMAXPROCS(0)))
 	}
 	return &Room{budget: budget, run: run, share: int(max(share, stepRoom))}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
+	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
 // sharing has the shards of a layout, and decides whether they take the rows. That costs a copy of
@@ -59,6 +60,7 @@ func (a *Aggregation) newSharing(w *Worker, l *layout) *sharing {
 	case h != nil && len(h.rest) == 0:
 		perRow, perGroup = perRow+valueCost*(l.stride-h.stride), byteCost*8*h.stride
 	}
+	recordBytes := perGroup / byteCost // if it is dense
 	if !a.small {
 		perGroup += storedCost
 	}
@@ -70,9 +72,21 @@ func (a *Aggregation) newSharing(w *Worker, l *layout) *sharing {
 	}
 	s := &sharing{rows: optimize.Rows(a.input), maxGroups: a.tableWords / l.stride, sample: map[uint64]struct{}{}}
 	even := s.rows * float64(perRow) / float64(perGroup*(len(a.workers)-1)+1)
+	if l.Dense {
+		even = min(even, float64(a.ownBytes())/float64(recordBytes))
+	}
 	s.minGroups = int(min(max(even, minSharedGroups), math.MaxInt32))
 	s.on.Store(a.alwaysShares)
 	return s
+}
+
+// ownBytes returns the memory for the dense records of each worker, beyond which shards take the
+// rows even if that is slower. Otherwise many workers would spill groups that fit once.
+func (a *Aggregation) ownBytes() int64 {
+	if limited, ok := a.budget.(vector.BatchBudget); ok {
+		return limited.BatchBytes(len(a.workers))
+	}
+	return math.MaxInt64
 }
 
 // takes reports whether the batch of w goes to the shards. slots is 0 unless the layout is dense.
