@@ -256,7 +256,7 @@ func (a *Aggregation) Release() {
 			wordArrays.put(r.scratch)
 		}
 	}
-	a.stores = nil
+	a.stores, a.layouts = nil, [2]*layout{} // these have the strings of the keys
 	a.storeCount.Store(0)
 	a.workers, a.morsels, a.readers, a.kept = nil, nil, nil, nil
 }

@@ -113,7 +113,7 @@ func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
 			}
 		}
 		arrays[i], vecs[i], err = vector.Gather(all, i, fields[i].Type, ctx.Err)
-		if vecs[i] != nil && wantsCodes() && vecs[i].TextLen() <= 64*maxDictRows {
+		if vecs[i] != nil && wantsCodes() && vecs[i].TextLen() <= j.CodedText {
 			arrays[i], vecs[i] = vecs[i].Coded(), nil // cheaper to pass on, and to group by
 		}
 		return err

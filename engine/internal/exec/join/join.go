@@ -24,6 +24,8 @@ type Join struct {
 	Interleave bool
 	// Reserved says that the build batches refer to rows whose memory the caller has reserved.
 	Reserved bool
+	// CodedText is the most text of a build column that gets a dictionary.
+	CodedText int64
 
 	node        *plan.Join
 	threads     int
@@ -55,7 +57,7 @@ func (j *Join) IsNestedLoop() bool {
 // New returns a Join that takes its memory from budget, which may be nil.
 func New(n *plan.Join, threads int, budget column.Budget) *Join {
 	j := &Join{node: n, threads: threads, memory: budget, builders: make([]builder, threads)}
-	j.probers = make([]*Prober, threads)
+	j.probers, j.CodedText = make([]*Prober, threads), 64*maxDictRows
 	keys, residual := n.Keys()
 	if len(keys) > 0 {
 		j.prepareKeys(keys)

@@ -58,6 +58,9 @@ func (s *Spool) Ends(part int) []int64 { return s.ends[part] }
 // for their memory, which nobody does for references into arrays.
 func (s *Spool) ReadBlock(part, block int, push func(*vector.Batch) error) error {
 	arrays, err := s.Read(s.blocks[part][block], s.types)
+	for _, a := range arrays {
+		a.Transient = true // a few strings must not keep the block
+	}
 	var b vector.Batch
 	for lo := 0; err == nil && lo < arrays[0].N; lo += vector.Size {
 		b.SetWindow(arrays, lo, min(vector.Size, arrays[0].N-lo))
