@@ -96,6 +96,9 @@ var layouts = map[string]func(io.Writer, arrow.RecordBatch) error{
 	"default.parquet":     asParquet(),
 	"small pages.parquet": asParquet(parquet.WithDictionaryDefault(false), parquet.WithBatchSize(8)),
 	"one page.parquet":    asParquet(parquet.WithDictionaryDefault(false), parquet.WithDataPageSize(1<<30)),
+	"prefixes.parquet": asParquet(
+		parquet.WithStats(false), parquet.WithDictionaryDefault(false),
+		parquet.WithEncodingFor("v", parquet.Encodings.DeltaByteArray)),
 	"one record.arrow": func(w io.Writer, r arrow.RecordBatch) error {
 		stream := ipc.NewWriter(w, ipc.WithSchema(r.Schema()), ipc.WithLZ4())
 		return errors.Join(stream.Write(r), stream.Close())

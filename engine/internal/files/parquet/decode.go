@@ -73,7 +73,7 @@ func (v *values) decode(e encoding, kind physical, length int, b []byte, skip, n
 	case e == deltaLength && kind == byteArrays:
 		ok = v.lengths(b) && v.cut(skip, n)
 	case e == deltaArray && (kind == byteArrays || kind == fixedArrays):
-		ok = v.prefixes(b) && v.cut(skip, n)
+		ok = v.prefixes(b, skip, n) && v.cut(skip, n)
 		for i := 0; ok && kind == fixedArrays && i < n; i++ {
 			ok = int(v.end[i]-v.start[i]) == length
 		}
@@ -264,20 +264,25 @@ func (v *values) lengths(b []byte) bool {
 }
 
 // prefixes reads DELTA_BYTE_ARRAY: the lengths of the prefixes that strings share with the one
-// before them, and then the suffixes.
-func (v *values) prefixes(b []byte) bool {
+// before them, and then the suffixes. It makes only the n strings after the first skip, since all
+// may be far larger than the page.
+func (v *values) prefixes(b []byte, skip, n int) bool {
 	same, b, ok := deltas(nil, b, true)
-	if !ok || !v.lengths(b) || len(same) != len(v.start) {
+	if !ok || !v.lengths(b) || len(same) != len(v.start) || skip+n > len(same) {
 		return false
 	}
 	var text []byte
 	last := 0 // the offset of the previous string
-	for i, n := range same {
+	for i, prefix := range same[:skip+n] {
 		at := len(text)
-		if n < 0 || int(n) > at-last || at > math.MaxInt32 {
+		if prefix < 0 || int(prefix) > at-last || at > math.MaxInt32 {
 			return false
 		}
-		text = append(text, text[last:last+int(n)]...)
+		if i <= skip { // it replaces the previous one
+			at, text = 0, text[:prefix]
+		} else {
+			text = append(text, text[last:last+int(prefix)]...)
+		}
 		text = append(text, v.text[v.start[i]:v.end[i]]...)
 		v.start[i], v.end[i], last = uint32(at), uint32(len(text)), at
 	}

@@ -51,6 +51,7 @@ func (f *File) profileOf(ctx context.Context, group int, n *node, largeDict bool
 	m.borrow()
 	defer m.giveBack()
 	defer m.close()
+	hasPrefixes := c.encodings&(1<<deltaArray) != 0
 	if c.kind == byteArrays {
 		text := min(max(c.plain, 0), mostBytes)
 		m.open(f, n, group)
@@ -62,13 +63,14 @@ func (f *File) profileOf(ctx context.Context, group int, n *node, largeDict bool
 		if !m.expands && expanded > max(longString*values, f.limits.Large()/8) {
 			m.expands = dict > 0 && m.hasLongEntry(ctx, group)
 		}
-		if m.expands || c.encodings&(1<<deltaArray) != 0 {
+		if m.expands || hasPrefixes {
 			text = expanded
 		}
 		bytes, repeatsLong = bytes+text, text > 4*c.plain && text > longString*values
 	}
 	even, isLarge := profile{{rows, bytes}}, bytes > f.limits.Large() || repeatsLong && bytes > f.limits.Large()/8
-	if !isLarge || f.limits.Remote {
+	mayHideText := hasPrefixes && c.plain > mostCoded && !c.hasCodedBounds()
+	if !isLarge && !mayHideText || f.limits.Remote {
 		return even
 	}
 	err := recovering(func() error {
@@ -83,6 +85,11 @@ func (f *File) profileOf(ctx context.Context, group int, n *node, largeDict bool
 		return even
 	}
 	return m.profile
+}
+
+// hasCodedBounds reports whether c has bounds of up to mostCoded bytes. Writers omit long ones.
+func (c *columnChunk) hasCodedBounds() bool {
+	return len(c.stats.max) > 0 && max(len(c.stats.min), len(c.stats.max)) <= mostCoded
 }
 
 // measurer finds the profile of a column from its pages.
@@ -102,13 +109,12 @@ func (m *measurer) dictionarySize(ctx context.Context, c *columnChunk, expands b
 	if c.text > 0 {
 		isShort = c.text <= longString*c.values
 	}
-	hasCodedBounds := len(c.stats.max) > 0 && max(len(c.stats.min), len(c.stats.max)) <= mostCoded
 	switch {
 	case c.encodings&coded == 0, ctx.Err() != nil:
 		return 0, 0
 	case isShort && (m.file.limits.Remote || !expands):
 		return 0, 0
-	case m.file.limits.Remote && (c.text > 0 || c.plain < mostCoded || hasCodedBounds):
+	case m.file.limits.Remote && (c.text > 0 || c.plain < mostCoded || c.hasCodedBounds()):
 		return 0, 0
 	}
 	h, err := m.header()
@@ -165,8 +171,8 @@ func (m *measurer) measure(ctx context.Context) error {
 		}
 		rows := h.values
 		mayBeUneven := int64(h.size) > m.file.limits.Large()/2 && h.size < h.values*markBytes/4
-		hasCodes := m.expands && h.encoding.coded()
-		if m.node.rep > 0 || hasCodes || mayBeUneven {
+		expands := m.expands && h.encoding.coded() || h.encoding == deltaArray
+		if m.node.rep > 0 || expands || mayBeUneven {
 			if rows, err = m.measurePage(ctx, h); err != nil {
 				return err
 			}
@@ -221,6 +227,14 @@ func (m *measurer) lengthsIn(h pageHeader, data []byte) func() int64 {
 			n := binary.LittleEndian.Uint32(data)
 			data = data[4+int(n):]
 			return int64(n)
+		}
+	case h.encoding == deltaArray:
+		prefixes, rest, _ := deltas(nil, data, true)
+		suffixes, _, _ := deltas(nil, rest, true)
+		i := -1
+		return func() int64 {
+			i++
+			return max(prefixes[i]+suffixes[i], 0)
 		}
 	case h.encoding.coded() && m.expands && data[0] <= 32:
 		codes, code := hybrid{b: data[1:], width: uint(data[0])}, make([]uint32, 1, 1+padding)
