@@ -28,7 +28,8 @@
 //
 // Batches are smaller in plans with many expressions, and are processed in parts if functions make
 // long strings. A batch only refers to its strings and lists, so a sink that copies rows takes it
-// in parts of up to [Memory.BatchBytes].
+// in parts of up to [Memory.BatchBytes]. If single rows are too large for all workers, those with
+// later morsels wait (pipeline_admit.go).
 //
 // # Scans
 //
@@ -93,5 +94,6 @@
 // may wait whenever it checks its context, and in [Memory.Grow]. A query that has more than an
 // eighth of the budget leaves the last eighth to others, and what others have does not count
 // against it (memory_grow.go). A result whose reader holds up other queries goes to disk
-// (result_overflow.go).
+// (result_overflow.go). A plan that has passed on no row restarts if others need its memory, or have
+// filled the disk (restart.go).
 package exec

@@ -80,7 +80,6 @@ func (q *query) retryWithFewWorkers(n plan.Node, o *Options, err error) bool {
 		return false
 	}
 	o.Threads = fewWorkers
-	o.Stats.forget(n)
 	return true
 }
 

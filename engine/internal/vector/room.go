@@ -25,6 +25,7 @@ type Room struct {
 	share   int           // the same for a batch of several rows
 	budget  column.Budget // nil if there is no limit
 	oneRow  bool          // the batch cannot be split
+	admit   Admitter      // that of such a batch, or nil
 	refused error         // error of the budget
 	run     func(*Batch) error
 	vecs    []*Vec   // vectors computed in this room
@@ -32,9 +33,15 @@ type Room struct {
 	shared  []Shared
 }
 
+// Admitter limits how many workers compute large rows at the same time.
+type Admitter interface {
+	// Admit waits until the worker may take some bytes for one row.
+	Admit(bytes int64)
+}
+
 const (
 	freeRoom   = 64 << 10  // bytes for which the budget is not asked
-	stepRoom   = 1 << 20   // bytes that are reserved from it at a time
+	stepRoom   = 1 << 20   // the most bytes that are reserved from it in advance
 	sharedRoom = 32 << 20  // bytes for all batches that an operator's workers have in progress
 	rowRoom    = 128 << 20 // bytes for one row
 )
@@ -66,13 +73,12 @@ func (r *Room) Take(n int) error {
 	if r.left -= n; r.left >= 0 {
 		return nil
 	}
-	step := stepRoom
-	if r.run == nil { // a query may keep many of these
-		step = min(step, max(r.taken, freeRoom))
-	}
-	more := max(-r.left, step)
+	more := max(-r.left, min(max(r.taken, freeRoom), stepRoom)) // a worker keeps it while its reader pauses
 	if r.taken+more > r.most {
 		return ErrRoom
+	}
+	if r.admit != nil {
+		r.admit.Admit(int64(r.taken + more))
 	}
 	if r.budget != nil {
 		if r.refused = r.budget.Grow(int64(more), "what functions make"); r.refused != nil {
@@ -178,9 +184,9 @@ var errSplit = errors.New("vector: the batch must be split")
 // try passes all of b to the worker's function, and returns the bytes that this has used.
 func (r *Room) try(b *Batch) (used int, err error) {
 	b.room, r.left, r.refused, r.undo = r, freeRoom, nil, r.undo[:0]
-	r.most, r.oneRow = r.share, b.n <= 1
+	r.most, r.oneRow, r.admit = r.share, b.n <= 1, nil
 	if r.oneRow {
-		r.most = rowRoom
+		r.most, r.admit = rowRoom, b.Admit
 	}
 	err = r.run(b)
 	used = freeRoom + r.taken - r.left
