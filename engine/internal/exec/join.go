@@ -78,7 +78,7 @@ func (q *query) probe(n *plan.Join, j *join.Join, s sink, stays bool, memory *Me
 			q.addRuntimeFilters(j, build, q.rescanned(probe), filters)
 			q.addRangeFilters(n, j)
 		}
-		c := &countSink{sink: q.observe(probe, n, probeSink{j, u})}
+		c := &countSink{sink: q.observe(probe, n, probeSink{j, u, q.loop != nil})}
 		if err := q.feed(probe, c); err != nil {
 			return err
 		}
@@ -156,8 +156,9 @@ func (k buildWorker) morselDone(uint64) error { return nil }
 
 // probeSink probes the join with its rows, and passes on the matches.
 type probeSink struct {
-	j    *join.Join
-	down sink
+	j      *join.Join
+	down   sink
+	recurs bool // as in projectWorker
 }
 
 func (p probeSink) worker(w int) (sinkWorker, error) {
@@ -165,7 +166,7 @@ func (p probeSink) worker(w int) (sinkWorker, error) {
 	if err != nil {
 		return nil, err
 	}
-	return probeWorker{down, p.j.Prober(w, down.push)}, nil
+	return probeWorker{down, p.j.Prober(w, down.push), p.recurs}, nil
 }
 
 func (p probeSink) finish(ctx context.Context) error { return p.down.finish(ctx) }
@@ -173,12 +174,15 @@ func (p probeSink) finish(ctx context.Context) error { return p.down.finish(ctx)
 type probeWorker struct {
 	sinkWorker // downstream
 	prober     *join.Prober
+	recurs     bool
 }
 
 func (p probeWorker) push(b *vector.Batch) error { return p.prober.Push(b) }
 
 func (p probeWorker) morselDone(seq uint64) error {
-	p.prober.Forget()
+	if !p.recurs {
+		p.prober.Forget()
+	}
 	return p.sinkWorker.morselDone(seq)
 }
 

@@ -98,6 +98,7 @@ func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int, 
 	stop := ctx.Err
 	own, _ := src.(numbered)
 	keep := own != nil && own.numbered()
+	_, isBurst := plainSource(src).(*burst) // has a batch for each round of a recursion
 	var part *vector.Batch
 	var admit vector.Admitter
 	if a != nil {
@@ -110,7 +111,7 @@ func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int, 
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if b.Len() < vector.Size { // its rows may be wide
+		if b.Len() < vector.Size && !isBurst { // its rows may be wide
 			awaitCollector()
 		}
 		b.Stop, b.Losses, b.Admit = stop, lost, admit

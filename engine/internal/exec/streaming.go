@@ -112,7 +112,7 @@ func (p *projectSink) newWorker() streamingWorker {
 			pw.exprs[i] = p.programs[i].New()
 		}
 	}
-	pw.room = vector.NewRoom(p.memory, pw.run)
+	pw.room, pw.recurs = vector.NewRoom(p.memory, pw.run), p.kept != nil
 	return pw
 }
 
@@ -127,6 +127,7 @@ type projectWorker struct {
 	sinkWorker             // downstream
 	exprs      []evaluator // nil for a plain column
 	from       []int       // the index of a plain column
+	recurs     bool        // it serves the rounds of a recursion, which are short and never spill
 	out        vector.Batch
 	cols       []*vector.Vec
 	room       *vector.Room
@@ -152,7 +153,9 @@ func (p *projectWorker) run(b *vector.Batch) error {
 
 // morselDone keeps an idle worker from holding on to the build side of a join that has ended.
 func (p *projectWorker) morselDone(seq uint64) error {
-	p.out.Forget()
+	if !p.recurs {
+		p.out.Forget()
+	}
 	return p.sinkWorker.morselDone(seq)
 }
 

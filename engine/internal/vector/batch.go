@@ -145,7 +145,10 @@ func (b *Batch) Join(left *Batch, l []int32, right *Batch, r []int32) {
 		left, right = left.Detach(), right.Detach()
 	}
 	b.n, b.fresh, b.Place, b.Expected, b.Losses = left.n, false, Place{}, 0, cmp.Or(left.Losses, right.Losses)
-	b.Admit = cmp.Or(left.Admit, right.Admit)
+	b.Admit = left.Admit
+	if b.Admit == nil {
+		b.Admit = right.Admit
+	}
 	if l != nil {
 		b.n = len(l)
 	}

@@ -21,11 +21,12 @@ var errRowRoom = sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "functions would
 type Room struct {
 	left    int           // unused bytes of those reserved
 	taken   int           // bytes reserved from the budget
+	used    int           // bytes that the last batch has taken
 	most    int           // bytes that may be reserved
 	share   int           // the same for a batch of several rows
 	budget  column.Budget // nil if there is no limit
 	oneRow  bool          // the batch cannot be split
-	admit   Admitter      // that of such a batch, or nil
+	admit   Admitter      // that of the batch, or nil
 	refused error         // error of the budget
 	run     func(*Batch) error
 	vecs    []*Vec   // vectors computed in this room
@@ -83,7 +84,7 @@ func (r *Room) Take(n int) error {
 	if r.taken+more > r.most {
 		return ErrRoom
 	}
-	if r.admit != nil {
+	if r.oneRow && r.admit != nil {
 		r.admit.Admit(int64(r.taken + more))
 	}
 	if r.budget != nil {
@@ -163,53 +164,55 @@ func (b *Batch) Lose(site any, l loss.Loss) {
 }
 
 // Run passes b to the worker's function, as a whole or in parts.
-func (r *Room) Run(b *Batch) error {
-	if _, err := r.try(b); err != errSplit {
-		return err
+func (r *Room) Run(b *Batch) error { return r.pass(b, false) }
+
+// errSplit says that a part of a batch has had no effect, and must be smaller.
+var errSplit = errors.New("vector: the batch must be split")
+
+// pass is Run, but returns errSplit if b is a part already.
+func (r *Room) pass(b *Batch, isPart bool) error {
+	b.room, r.left, r.refused, r.undo = r, freeRoom, nil, r.undo[:0]
+	r.most, r.oneRow, r.admit = r.share, b.n <= 1, b.Admit
+	if r.oneRow {
+		r.most = rowRoom
 	}
+	err := r.run(b)
+	r.used = freeRoom + r.taken - r.left
+	r.Free()
+	b.room = nil
+	switch {
+	case err == nil || !errors.Is(err, ErrRoom):
+		return err
+	case b.n <= 1 && r.refused != nil:
+		return r.refused
+	case b.n <= 1:
+		return errRowRoom
+	}
+	for _, undo := range r.undo {
+		undo()
+	}
+	if isPart {
+		return errSplit
+	}
+	return r.passParts(b)
+}
+
+// passParts passes b in parts, each about as long as the last one that has fitted.
+func (r *Room) passParts(b *Batch) error {
 	for lo, rows := 0, b.n/2; lo < b.n; {
 		rows = min(rows, b.n-lo)
-		used, err := r.try(b.Part(lo, lo+rows))
-		if err == errSplit {
+		if err := r.pass(b.Part(lo, lo+rows), true); err == errSplit {
 			rows /= 2
 			continue
 		} else if err != nil {
 			return err
 		}
 		lo += rows
-		if used < r.share/4 {
+		if r.used < r.share/4 {
 			rows *= 2
 		}
 	}
 	return nil
-}
-
-// errSplit says that a batch has had no effect, and must be passed in parts.
-var errSplit = errors.New("vector: the batch must be split")
-
-// try passes all of b to the worker's function, and returns the bytes that this has used.
-func (r *Room) try(b *Batch) (used int, err error) {
-	b.room, r.left, r.refused, r.undo = r, freeRoom, nil, r.undo[:0]
-	r.most, r.oneRow, r.admit = r.share, b.n <= 1, nil
-	if r.oneRow {
-		r.most, r.admit = rowRoom, b.Admit
-	}
-	err = r.run(b)
-	used = freeRoom + r.taken - r.left
-	r.Free()
-	b.room = nil
-	switch {
-	case err == nil || !errors.Is(err, ErrRoom):
-		return used, err
-	case b.n <= 1 && r.refused != nil:
-		return used, r.refused
-	case b.n <= 1:
-		return used, errRowRoom
-	}
-	for _, undo := range r.undo {
-		undo()
-	}
-	return used, errSplit
 }
 
 // Own says that the strings of v will not be substrings of its arguments.
