@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 
 	"github.com/apache/arrow-go/v18/arrow"
+
+	"github.com/eau2db/eau2/internal/system/spare"
 )
 
 // Packer writes the arrays and the dictionary of one column as frames, in the form that AppendPaged
@@ -43,7 +45,7 @@ func (p *Packer) AppendArray(dst []byte, a *Array) ([]byte, error) {
 // appendFlat is AppendArray for an array that is not nested. It packs up to most rows.
 func (p *Packer) appendFlat(dst []byte, a *Array, most int) (_ []byte, err error) {
 	if a.Size() < minPagedBytes {
-		frame := spareBytes.Get().(*[]byte)
+		frame := spareBytes.Get()
 		defer spareBytes.Put(frame)
 		*frame, err = a.appendFlat((*frame)[:0])
 		return AppendPaged(dst, *frame), err
@@ -56,7 +58,7 @@ func (p *Packer) appendFlat(dst []byte, a *Array, most int) (_ []byte, err error
 	return a.appendFlat(dst)
 }
 
-var spareBytes = sync.Pool{New: func() any { return new([]byte) }}
+var spareBytes spare.List[[]byte]
 
 // batch returns the record batch of appendFlat, which shares the memory of a.
 func (a *Array) batch() *batch {
@@ -117,7 +119,7 @@ func (p *Packer) AppendDict(dst []byte, d *Dict) ([]byte, error) {
 // did their own. To learn new ones takes as long as to encode some megabytes.
 func (p *Packer) symbolsFor(off []int32, text []byte) *symbolIndex {
 	const largeText, tolerance = 1 << 20, 0.03
-	w := symbolWindows.Get().(*symbolWindow)
+	w := symbolWindows.Get()
 	defer symbolWindows.Put(w)
 	var learned *symbolIndex
 	learn := func() {
@@ -149,7 +151,7 @@ func (p *Packer) appendSymbols(dst []byte, off []int32, text []byte) ([]byte, er
 	blocks := (len(off) - 1 + packedBlock - 1) / packedBlock
 	pieces := make([]*[]byte, min(blocks, 1+len(text)/pieceBytes))
 	err := p.each(len(pieces), func(i int) error {
-		w, piece := symbolWindows.Get().(*symbolWindow), spareBytes.Get().(*[]byte)
+		w, piece := symbolWindows.Get(), spareBytes.Get()
 		defer symbolWindows.Put(w)
 		*piece, pieces[i] = slices.Grow((*piece)[:0], int(x.ratio*pieceBytes)), piece
 		for b := i * blocks / len(pieces); b < (i+1)*blocks/len(pieces); b++ {

@@ -2,8 +2,9 @@ package column
 
 import (
 	"encoding/binary"
-	"sync"
 	"unsafe"
+
+	"github.com/eau2db/eau2/internal/system/spare"
 )
 
 // The sizes of a symbolWindow.
@@ -27,7 +28,7 @@ type symbolWindow struct {
 	block   []match    // scratch for appendBlock
 }
 
-var symbolWindows = sync.Pool{New: func() any { return new(symbolWindow) }}
+var symbolWindows spare.List[symbolWindow]
 
 // encode finds the longest symbols of the lanes between some bounds. These must ascend from 0, by
 // at most windowBytes/lanes.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/system/schedule"
+	"github.com/eau2db/eau2/internal/system/spare"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -78,15 +79,15 @@ func (d *Directory) sink(id string) *directorySink {
 }
 
 // buffers hold the bytes of a chunk until they are written.
-var buffers = sync.Pool{New: func() any { return new([]byte) }}
+var buffers spare.List[[]byte]
 
 // frameBuffers hold those of one array.
-var frameBuffers = sync.Pool{New: buffers.New}
+var frameBuffers spare.List[[]byte]
 
 // EncodeChunk calls f with the frames of arrays, each with its padding, and their sizes. The frames
 // are valid until f returns. If packed is set, they are as a directory stores them.
 func EncodeChunk(arrays []*column.Array, packed bool, f func(sizes []int64, frames []byte) error) (err error) {
-	buf := buffers.Get().(*[]byte)
+	buf := buffers.Get()
 	defer buffers.Put(buf)
 	var sizes []int64
 	b := (*buf)[:0]
@@ -182,13 +183,13 @@ func (s *directorySink) WriteFrames(chunk int, sizes []int64, frames []byte) (er
 func (s *directorySink) writePacked(
 	chunk, columns int, size int64, pack func([]byte, int) ([]byte, error),
 ) (int, error) {
-	all := buffers.Get().(*[]byte)
+	all := buffers.Get()
 	defer buffers.Put(all)
 	*all = (*all)[:0]
 	var entries []packEntry
 	var mu sync.Mutex // guards all and entries
 	add := func(col int) (err error) {
-		frame := frameBuffers.Get().(*[]byte)
+		frame := frameBuffers.Get()
 		defer frameBuffers.Put(frame)
 		if *frame, err = pack((*frame)[:0], col); err != nil {
 			return fmt.Errorf("column %d: %w", col, err)
