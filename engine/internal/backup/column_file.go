@@ -120,19 +120,22 @@ func checked(a *column.Array, typ column.Type, rows int) (*column.Array, error) 
 type columnRanges struct {
 	typ    column.Type
 	dict   *column.Dict
-	packed *column.Packed // nil if the file is not packed
-	whole  *column.Array  // nil if it is
+	packed *column.Packed // nil if whole is set
+	whole  *column.Array  // all rows, or nil
 }
 
-// openRanges is decodeColumn for ranges.
-func openRanges(content []byte, typ column.Type, rows int) (*columnRanges, error) {
+// openRanges is decodeColumn for ranges. It unpacks all rows at once if they take at most some
+// bytes, which is faster.
+func openRanges(content []byte, typ column.Type, rows int, most int64) (*columnRanges, error) {
 	dict, frame, err := splitFile(content)
 	if err != nil {
 		return nil, err
 	}
 	c := &columnRanges{typ: typ, dict: dict}
-	if !column.IsPacked(frame) || column.IsNestedFrame(frame) {
-		c.whole, err = decodeColumn(content, typ, rows)
+	if column.IsNestedFrame(frame) || column.UnpackedSize(frame) <= most {
+		if c.whole, err = column.ReadArray(frame, dict); err == nil {
+			_, err = checked(c.whole, typ, rows)
+		}
 		return c, err
 	}
 	if c.packed, err = column.OpenPacked(frame); err == nil && c.packed.Len() != rows {
@@ -143,6 +146,12 @@ func openRanges(content []byte, typ column.Type, rows int) (*columnRanges, error
 
 // size returns about the memory of n rows from lo on.
 func (c *columnRanges) size(lo, n int) int64 {
+	const smallDict = 1 << 20
+	if c.dict != nil {
+		if _, text := c.dict.Text(); len(text) > smallDict { // the table may have no room for it
+			return int64(n) * int64(4+len(text)/c.dict.Len())
+		}
+	}
 	if c.packed != nil {
 		return c.packed.Size(lo, n)
 	}

@@ -93,21 +93,40 @@ func cutChunk(ctx context.Context, t *cluster.Table, chunk int, f func(int64, Re
 	limit, cursor := partBytes(ctx), t.Cursor(ctx).(contract.RangeCursor)
 	defer cursor.Close()
 	cursor.Limit(limit)
+	arrays := make([]*column.Array, len(t.Fields()))
 	for lo, end := 0, t.ChunkRows(chunk); lo < end; {
-		n, size := contract.FitRows(end-lo, limit, func(n int) (size int64) {
-			for col := range t.Fields() {
+		n, _ := contract.FitRows(end-lo, limit, func(n int) (size int64) {
+			for col := range arrays {
 				size += cursor.Size(chunk, col, lo, n)
 			}
 			return max(size, storedSize(t, n))
 		})
-		err := f(size, func(col int) (*column.Array, error) {
+		for col := range arrays {
 			a, err := cursor.ReadRange(ctx, chunk, col, lo, n, nil)
 			if err != nil {
-				return nil, err
+				return f(0, func(int) (*column.Array, error) { return nil, err }) // f knows what it means
 			}
-			return a.Owned(), nil
+			arrays[col] = a.Owned()
+		}
+		if err := cutArrays(arrays, limit, f); err != nil {
+			return err
+		}
+		lo += n
+	}
+	return nil
+}
+
+// cutArrays passes some arrays to f in parts. A copy may have the strings of their codes, and the
+// text of their lists, so it can be far larger than what was read.
+func cutArrays(arrays []*column.Array, limit int64, f func(int64, ReadColumn) error) error {
+	for lo, end := 0, arrays[0].N; lo < end; {
+		n, size := contract.FitRows(end-lo, limit, func(n int) (size int64) {
+			for _, a := range arrays {
+				size += a.Weight(lo, lo+n)
+			}
+			return size
 		})
-		if err != nil {
+		if err := f(size, func(col int) (*column.Array, error) { return arrays[col].Slice(lo, n), nil }); err != nil {
 			return err
 		}
 		lo += n

@@ -114,7 +114,7 @@ func (r *Reader) Rows(ctx context.Context, o Object, f func([]*column.Array) err
 func decodeChunk(ctx context.Context, o Object, rows int, files [][]byte, f func([]*column.Array) error) error {
 	columns := make([]*columnRanges, len(files))
 	for col, c := range o.Schema.Columns {
-		ranges, err := openRanges(files[col], c.Type, rows)
+		ranges, err := openRanges(files[col], c.Type, rows, partBytes(ctx)/int64(len(files)))
 		if err != nil {
 			return inColumn(o, col, err)
 		}

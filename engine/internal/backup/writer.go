@@ -140,8 +140,12 @@ func (w *Writer) Add(ctx context.Context, name string, t Table) error {
 // addChunks reads the arrays of t, and stores them in the goroutines of g.
 func (w *Writer) addChunks(ctx context.Context, g *task.Group, o *Object, t Table) error {
 	var columns []*columnWriter
+	isCut := HasLargeChunks(ctx, t)
 	for col, c := range o.Schema.Columns {
 		columns = append(columns, w.newColumnWriter(o.Name, c))
+		if isCut { // the dictionaries may not fit either
+			continue
+		}
 		if _, err := t.Dict(ctx, col); err != nil {
 			return err
 		}

@@ -15,11 +15,13 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/backup"
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/files/destination"
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/system/budget"
 	"github.com/eau2db/eau2/internal/tables/access"
 	"github.com/eau2db/eau2/internal/tables/lostrows"
 	"github.com/eau2db/eau2/internal/tables/names"
@@ -306,14 +308,23 @@ func (b *fullBackup) copyRows(ctx context.Context, name string, from backup.Tabl
 	defer w.Abort()
 	w.Declare(from.Declared())
 	w.Define(from.Schema())
-	rebuilds := from.Logged() || backup.HasLargeChunks(ctx, from)
+	isCut := backup.HasLargeChunks(ctx, from)
+	rebuilds := from.Logged() || isCut
+	var dictMemory *budget.Share
+	if isCut {
+		m := exec.MemoryOf(ctx, nil)
+		dictMemory = budget.NewShare(m, m.Limit()/4, "the dictionaries of a table")
+		defer dictMemory.Release()
+	}
 	dicts, fresh := make([]*column.Dict, len(from.Fields())), make([]*column.DictBuilder, len(from.Fields()))
 	for col, f := range from.Fields() {
-		if dicts[col], err = from.Dict(ctx, col); err != nil {
-			return err
-		}
 		if rebuilds && f.Type == column.String {
 			fresh[col] = column.NewDictBuilder(0)
+		}
+		if isCut && fresh[col] != nil {
+			fresh[col].Ask(dictMemory.Grow)
+		} else if dicts[col], err = from.Dict(ctx, col); err != nil {
+			return err
 		}
 	}
 	chunk := 0
