@@ -3,7 +3,6 @@ package exec
 import (
 	"cmp"
 	"context"
-	"errors"
 	"io"
 	"sync"
 	"sync/atomic"
@@ -24,7 +23,6 @@ type Stream struct {
 	bytes  atomic.Int64  // those that do
 	read   chan struct{} // has an element after the reader has taken a batch
 	memory *Memory
-	begun  bool  // a batch has been written to ch
 	err    error // set before ch is closed
 
 	running sync.WaitGroup // the goroutine that writes to ch
@@ -45,20 +43,14 @@ const (
 
 // Start runs n. The rows wait in the Stream until they are read. The query pauses when it is far
 // ahead of the reader. It ends when ctx ends or the Stream is closed.
-//
-// If a mapped file cannot be read any more, and the reader has got no rows yet, Start retries n
-// once. Its tables then find the values elsewhere, or say what is damaged.
 func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 	ctx, cancel := context.WithCancelCause(ctx)
 	s := &Stream{fields: n.Fields(), cancel: cancel, ch: make(chan waiting, 16), memory: o.Memory.For(ctx)}
 	s.most = o.Memory.readAhead(waitingBytes)
 	s.read = make(chan struct{}, 1)
 	end := &chanSink{Stream: s}
-	run := func() error {
-		ctx, cancel := context.WithCancelCause(ctx)
-		q := newQuery(ctx, cancel, o)
-		defer q.end()
-		end.q = q
+	attempt := func(q *query) error {
+		end.q, q.awaitReader = q, end.awaitReader
 		return task.Run(func() error {
 			return q.start(n, func(n plan.Node) sink {
 				q.result = n
@@ -72,16 +64,7 @@ func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 	}
 	task.Go(&s.running, func() error {
 		defer end.overflow.close()
-		err := run()
-		if task.IsFault(err) && !s.begun {
-			err = run()
-		}
-		if !s.begun && end.q.retryWithFewWorkers(n, &o, err) {
-			err = run()
-		}
-		for errors.Is(err, ErrOutOfMemory) && !s.begun && o.Remote != nil && o.Remote.SaveMemory() {
-			err = run()
-		}
+		err := end.restarts.run(ctx, n, o, attempt)
 		return cmp.Or(err, end.sendOverflow(ctx, true))
 	}, func(err error) {
 		s.err = err
@@ -153,6 +136,7 @@ type chanSink struct {
 	q *query
 	*Stream
 	overflow overflow
+	restarts restarts
 }
 
 func (c *chanSink) worker(int) (sinkWorker, error) { return c, nil }
@@ -199,7 +183,7 @@ func (c *chanSink) send(ctx context.Context, b *vector.Batch, mayOverflow bool) 
 	}
 	c.bytes.Add(w.bytes)
 	c.memory.addBuffered(w.taken)
-	c.begun = true
+	c.restarts.noteRows()
 	c.ch <- w
 	return nil
 }
