@@ -9,6 +9,8 @@ import (
 type List[T any] struct {
 	mu   sync.Mutex
 	idle []weak.Pointer[T]
+	// recent is never read. It keeps a value through the next collection.
+	recent sync.Pool
 }
 
 // Get returns the value that was put last, or a new zero value.
@@ -28,6 +30,7 @@ func (l *List[T]) Get() *T {
 
 // Put adds a value that the caller no longer uses.
 func (l *List[T]) Put(v *T) {
+	l.recent.Put(v)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.idle = append(l.idle, weak.Make(v))

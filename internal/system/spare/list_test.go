@@ -15,7 +15,8 @@ func TestAValueIsReusedUntilItIsCollected(t *testing.T) {
 	}
 	l.Put(b)
 	runtime.GC()
+	runtime.GC()
 	if len(*l.Get()) > 0 {
-		t.Error("the value has survived a collection")
+		t.Error("the value has survived two collections")
 	}
 }
