@@ -56,7 +56,7 @@
 //
 // TestWaits has verdicts of its own, by the clock. A mix is a list of steps, each with its own
 // connection to a server with two threads and a small budget. A step begins when the one before it
-// has its answer, or after a pause, and is cancelled after ten seconds.
+// has its answer, or after a pause. Ten seconds after the last has begun, all are cancelled.
 //
 // A step is a finding if it fails although it fails in no release, or if each release answers it
 // and it takes more than 1.5 times as long as in the slower one, plus a second. That must hold in

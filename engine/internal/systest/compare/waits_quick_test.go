@@ -31,7 +31,7 @@ func TestAStepIsAFindingIfItIsAlwaysWorseThanInEachRelease(t *testing.T) {
 		quick   = stepOutcome{elapsed: time.Second / 10}
 		slow    = stepOutcome{elapsed: 4 * time.Second}
 		slower  = stepOutcome{elapsed: 6 * time.Second}
-		stopped = stepOutcome{elapsed: stepLimit, isStopped: true}
+		stopped = stepOutcome{elapsed: mixLimit, isStopped: true}
 		failed  = stepOutcome{err: errors.New("out of memory")}
 	)
 	inTurn := func(outcomes ...stepOutcome) mixTrial {

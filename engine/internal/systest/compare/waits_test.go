@@ -25,7 +25,7 @@ var (
 )
 
 const (
-	stepLimit = 10 * time.Second // a step is cancelled after it
+	mixLimit  = 10 * time.Second
 	waitSlack = time.Second
 	mixRounds = 3 // a finding must show in each
 )
@@ -63,11 +63,11 @@ func TestWaits(t *testing.T) {
 	t.Logf("SEED=%d: %d of %d statements got no answer from the program under test", *seed, unanswered, steps)
 }
 
-// stepOutcome is what a program has made of a step. An endless step has only an error.
+// stepOutcome is what a program has made of a step. It is zero for an endless step that lasts.
 type stepOutcome struct {
 	elapsed   time.Duration
 	err       error
-	isStopped bool // at its limit of time
+	isStopped bool // at the limit of the mix
 }
 
 func (o stepOutcome) hasAnswer() bool { return o.err == nil && !o.isStopped }
@@ -88,7 +88,7 @@ func (r mixRun) where(meets func(stepOutcome) bool) (indexes []int) {
 	return indexes
 }
 
-// mixTrial runs a mix on one program, and stops each step after a limit.
+// mixTrial runs a mix on one program, and stops it at a limit after its last step has begun.
 type mixTrial func(m mix, limit time.Duration) mixRun
 
 // isWorse compares a step with that of a release. A release that gives no answer excuses any wait.
@@ -104,7 +104,7 @@ func isWorse(now, before stepOutcome) bool {
 // runs only while some step may still be worse than in all.
 func judgeMix(m mix, tested mixTrial, releases []mixTrial, withAll bool) (worse []int, runs []mixRun) {
 	for round := range mixRounds {
-		now := tested(m, stepLimit)
+		now := tested(m, mixLimit)
 		suspects := now.where(func(o stepOutcome) bool { return isWorse(o, stepOutcome{}) })
 		if round > 0 {
 			suspects = slices.DeleteFunc(suspects, func(i int) bool { return !slices.Contains(worse, i) })
@@ -114,7 +114,7 @@ func judgeMix(m mix, tested mixTrial, releases []mixTrial, withAll bool) (worse 
 			if len(worse) == 0 && !withAll {
 				break
 			}
-			limit := stepLimit
+			limit := mixLimit
 			if !withAll {
 				limit = decidingTime(now, worse)
 			}
@@ -133,7 +133,7 @@ func judgeMix(m mix, tested mixTrial, releases []mixTrial, withAll bool) (worse 
 func decidingTime(now mixRun, suspects []int) (limit time.Duration) {
 	for _, i := range suspects {
 		if now.steps[i].err != nil {
-			return stepLimit
+			return mixLimit
 		}
 		limit = max(limit, now.steps[i].elapsed)
 	}
@@ -221,58 +221,49 @@ func (s *mixServer) run(m mix, limit time.Duration) mixRun {
 	postgres, backups := s.start(), s.t.TempDir()
 	defer os.RemoveAll(backups)
 	defer s.node.Signal(syscall.SIGKILL)
-	r := mixRun{program: s.node.Name, steps: make([]stepOutcome, len(m))}
-	mixCtx, endMix := context.WithCancel(s.t.Context())
-	var finiteSteps, others sync.WaitGroup
-	for i, st := range m {
-		answered := make(chan struct{})
-		if st.role == endless {
-			others.Go(func() {
-				err := s.execute(mixCtx, st.sql)
-				if mixCtx.Err() == nil {
-					r.steps[i].err = fmt.Errorf("the endless statement has ended: %w", err)
-				}
-			})
-		} else {
-			finiteSteps.Go(func() {
-				defer close(answered)
-				r.steps[i] = timed(mixCtx, limit, func(ctx context.Context) error {
-					switch st.role {
-					case idleCursor:
-						conn, err := openCursor(ctx, postgres, st.sql)
-						if conn != nil {
-							others.Go(func() { closeAfter(mixCtx, conn) })
-						}
-						return err
-					case backup:
-						return s.execute(ctx, fmt.Sprintf("%s '%s'", st.sql, filepath.Join(backups, fmt.Sprint(i))))
-					}
-					return s.execute(ctx, st.sql)
-				})
-			})
+	ctx, endMix := context.WithCancel(s.t.Context())
+	var awaited, others sync.WaitGroup
+	perform := func(number int, st step) error {
+		switch st.role {
+		case idleCursor:
+			conn, err := openCursor(ctx, postgres, st.sql)
+			if conn != nil {
+				others.Go(func() { closeAfter(ctx, conn) })
+			}
+			return err
+		case backup:
+			return s.execute(ctx, fmt.Sprintf("%s '%s'", st.sql, filepath.Join(backups, fmt.Sprint(number))))
 		}
+		return s.execute(ctx, st.sql)
+	}
+	r := mixRun{program: s.node.Name, steps: make([]stepOutcome, len(m))}
+	for i, st := range m {
+		group, ended := &awaited, make(chan struct{})
+		if st.role == endless {
+			group = &others
+		}
+		group.Go(func() {
+			defer close(ended)
+			begin := time.Now()
+			err := perform(i, st)
+			switch {
+			case err == nil || ctx.Err() == nil:
+				r.steps[i] = stepOutcome{elapsed: time.Since(begin), err: err}
+			case st.role != endless:
+				r.steps[i] = stepOutcome{elapsed: time.Since(begin), isStopped: true}
+			}
+		})
 		select {
-		case <-answered:
+		case <-ended:
 		case <-time.After(st.pause):
 		}
 	}
-	finiteSteps.Wait()
+	// All steps are stopped together, or the end of one would let those pass that wait for it.
+	defer time.AfterFunc(limit, endMix).Stop()
+	awaited.Wait()
 	endMix()
 	others.Wait()
 	return r
-}
-
-func timed(ctx context.Context, limit time.Duration, do func(context.Context) error) stepOutcome {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	// A deadline would travel to the server, whose error could arrive before it has passed here.
-	defer time.AfterFunc(limit, cancel).Stop()
-	begin := time.Now()
-	err := do(ctx)
-	if err != nil && ctx.Err() != nil {
-		return stepOutcome{elapsed: limit, isStopped: true}
-	}
-	return stepOutcome{elapsed: time.Since(begin), err: err}
 }
 
 // execute runs a statement on a new connection.
