@@ -55,7 +55,7 @@ func (l Limits) Map(ctx context.Context, key Key, size int64, fill func([]byte) 
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.Value == nil {
-		memory, err := m.allocate(ctx, size, l.budget)
+		memory, err := m.allocate(ctx, size)
 		if err != nil {
 			return nil, err
 		}
@@ -70,8 +70,8 @@ func (l Limits) Map(ctx context.Context, key Key, size int64, fill func([]byte) 
 }
 
 // allocate returns new memory. Without room for a temporary file it takes that of the heap, unless
-// that alone is more than the process may have.
-func (m *Mapped) allocate(ctx context.Context, size, budget int64) (_ []byte, err error) {
+// that alone is more than the machine has.
+func (m *Mapped) allocate(ctx context.Context, size int64) (_ []byte, err error) {
 	m.unmap()
 	m.mapping, err = tempfile.SpaceOf(ctx, "").MapZeros(ctx, size)
 	switch {
@@ -79,12 +79,12 @@ func (m *Mapped) allocate(ctx context.Context, size, budget int64) (_ []byte, er
 		return m.mapping.Bytes(), nil
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
-	case size <= machine.Process(budget):
+	case size <= machine.Memory():
 		return make([]byte, size), nil
 	}
 	return nil, sqlstate.Errorf(sqlstate.OutOfMemory,
-		"out of memory: a page or record takes %d MB, which is more than the budget of %s, and %v",
-		size/1e6, machine.FormatLimit(budget), err)
+		"out of memory: a page or record takes %d MB, which is more than this process may have, and %v",
+		size/1e6, err)
 }
 
 func (m *Mapped) unmap() {

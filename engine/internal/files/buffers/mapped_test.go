@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/system/machine"
 	"github.com/eau2db/eau2/internal/system/tempfile"
 )
 
@@ -41,10 +42,17 @@ func TestOnlyTheLastPagesStayUntilTheStatementEnds(t *testing.T) {
 	})
 }
 
-func TestAPageThatFitsNowhereIsAnError(t *testing.T) {
-	ctx := tempfile.WithSpace(t.Context(), &tempfile.Space{})
-	_, err := NewLimits(1<<20).Map(ctx, Key{}, 1<<30, func([]byte) (any, error) { return nil, errors.New("it was read") })
-	if sqlstate.Of(err) != sqlstate.OutOfMemory {
-		t.Error(err)
+func TestWithoutTemporaryFilesOnlyAPageThatExceedsTheMachineIsAnError(t *testing.T) {
+	const budget = 1 << 20
+	ctx, errRead := tempfile.WithSpace(t.Context(), &tempfile.Space{}), errors.New("it was read")
+	read := func(size int64) error {
+		_, err := NewLimits(budget).Map(ctx, Key{}, size, func([]byte) (any, error) { return nil, errRead })
+		return err
+	}
+	if err := read(machine.Process(budget) + 1); !errors.Is(err, errRead) {
+		t.Error("beyond the budget:", err)
+	}
+	if err := read(2 * machine.Memory()); sqlstate.Of(err) != sqlstate.OutOfMemory {
+		t.Error("beyond the machine:", err)
 	}
 }
