@@ -44,11 +44,16 @@ func (f *File) isWithinDay(col int) bool {
 // clockMicros makes microseconds of times of day with some digits after the second.
 func (v *values) clockMicros(digits int) {
 	factor := int64(math.Pow10(max(digits-6, 6-digits)))
-	for i := 0; i < len(v.ints) && factor > 1; i++ {
+	if factor == 1 {
+		return
+	}
+	stored := v.ints // may lie in a page that other readers share
+	micros := v.makeInts(len(stored))
+	for i, x := range stored {
 		if digits < 6 {
-			v.ints[i] *= factor
+			micros[i] = x * factor
 		} else {
-			v.ints[i] /= factor
+			micros[i] = x / factor
 		}
 	}
 }
