@@ -71,12 +71,14 @@ func (f *File) widenByBounds(n *node, group int) bool {
 }
 
 func (f *File) widenByValues(n *node, group int) {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel() // releases the pages that were mapped
 	for g := &f.groups[group]; n.width < typetext.WideDigits; n.width++ {
 		r := reader{checks: true}
 		r.borrow()
 		r.open(f, n, group)
 		err := recovering(func() error {
-			_, err := r.stream(context.Background(), 0, int(g.rows), nil) // checks count nothing
+			_, err := r.stream(ctx, 0, int(g.rows), nil) // checks count nothing
 			return err
 		})
 		r.giveBack()
