@@ -28,6 +28,10 @@ func NewLimits(budget int64) Limits {
 // IsSet reports whether there are limits.
 func (l Limits) IsSet() bool { return l.budget > 0 }
 
+// IsTight reports whether the budget is so small that values should be read in advance, if only
+// they show how long they are. With a larger one, COUNT(*) and LIMIT 1 must not pay for that.
+func (l Limits) IsTight() bool { return l.IsSet() && l.budget < 1<<30 }
+
 // share returns a part of the budget, but at least some bytes, for which the overhead of a process
 // has room. The budget is rounded down, so that similar nodes cut a file in the same way.
 func (l Limits) share(divisor, least int64) int64 {

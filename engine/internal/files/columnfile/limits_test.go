@@ -1,12 +1,14 @@
 package columnfile_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -23,6 +25,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/engine/internal/files/columnfile"
+	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/files/input"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	"github.com/eau2db/eau2/internal/system/tempfile"
@@ -95,10 +98,12 @@ func asParquet(options ...parquet.WriterProperty) func(io.Writer, arrow.RecordBa
 var layouts = map[string]func(io.Writer, arrow.RecordBatch) error{
 	"default.parquet":     asParquet(),
 	"small pages.parquet": asParquet(parquet.WithDictionaryDefault(false), parquet.WithBatchSize(8)),
-	"one page.parquet":    asParquet(parquet.WithDictionaryDefault(false), parquet.WithDataPageSize(1<<30)),
+	"one page.parquet": asParquet(
+		parquet.WithStats(false), parquet.WithDictionaryDefault(false), parquet.WithDataPageSize(1<<30)),
 	"prefixes.parquet": asParquet(
 		parquet.WithStats(false), parquet.WithDictionaryDefault(false),
 		parquet.WithEncodingFor("v", parquet.Encodings.DeltaByteArray)),
+	"one dictionary.parquet": asParquet(parquet.WithDictionaryPageSizeLimit(1 << 30)),
 	"one record.arrow": func(w io.Writer, r arrow.RecordBatch) error {
 		stream := ipc.NewWriter(w, ipc.WithSchema(r.Schema()), ipc.WithLZ4())
 		return errors.Join(stream.Write(r), stream.Close())
@@ -124,7 +129,8 @@ func TestChunksAreLimitedByBytes(t *testing.T) {
 	for name, create := range largeColumns {
 		want := create()
 		for layout := range layouts {
-			isSlow := strings.Contains(name, "lists") && !strings.HasPrefix(layout, "one")
+			isWhole := layout == "one page.parquet" || layout == "one record.arrow"
+			isSlow := strings.Contains(name, "lists") && !isWhole
 			if testing.Short() && (isSlow || name == "long lists") {
 				continue
 			}
@@ -187,6 +193,86 @@ func textOf(a arrow.Array, row int) string {
 	return "[" + strings.Join(parts, ",") + "]"
 }
 
+// viewsOfOneText returns string views that all refer to the same bytes.
+func viewsOfOneText(rows int) arrow.Array {
+	b := array.NewStringViewBuilder(memory.DefaultAllocator)
+	b.Append(longText(0))
+	one := b.NewArray().Data().Buffers()
+	views := memory.NewBufferBytes(bytes.Repeat(one[1].Bytes()[:arrow.ViewHeaderSizeBytes], rows))
+	return array.MakeFromData(array.NewData(b.Type(), rows, []*memory.Buffer{nil, views, one[2]}, nil, 0, 0))
+}
+
+func TestViewsOfOneTextAreLimitedByBytes(t *testing.T) {
+	want := viewsOfOneText(250)
+	checkChunks(t, writeColumn(t, "one record.arrow", want), want)
+}
+
+// The readers of a large dictionary share its page, so none may convert the numbers in place.
+func TestTimesInALargeDictionaryAreConvertedOnce(t *testing.T) {
+	const rows = 2_200_000
+	b := array.NewTime64Builder(memory.DefaultAllocator, &arrow.Time64Type{Unit: arrow.Nanosecond})
+	for row := range rows {
+		b.Append(arrow.Time64(row * 1000))
+	}
+	from := input.Found(writeColumn(t, "one dictionary.parquet", b.NewArray()), nil)
+	from.Limits = buffers.NewLimits(smallBudget)
+	f, err := columnfile.Open(t.Context(), from, exec.NewMemory(1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Release()
+	const micros = 1 // the leaf
+	for range 2 {
+		if a, err := f.Column(t.Context(), 0, micros); err != nil {
+			t.Fatal(err)
+		} else if got := a.Value(7).Int; got != 7 {
+			t.Errorf("7 microseconds are %d", got)
+		}
+	}
+}
+
+// countedReads counts the reads of a file.
+type countedReads struct {
+	*bytes.Reader
+	reads int
+}
+
+func (c *countedReads) ReadAt(b []byte, at int64) (int, error) {
+	c.reads++
+	return c.Reader.ReadAt(b, at)
+}
+
+// COUNT(*) and LIMIT 1 would otherwise take as long as a scan.
+func TestWithALargeBudgetOnlyMetadataIsReadToOpenAFile(t *testing.T) {
+	short := texts(1000, func(row int) string { return fmt.Sprint("text ", row) })
+	ends := array.NewInt32Builder(memory.DefaultAllocator)
+	for row := range short.Len() {
+		ends.Append(int32(row + 1))
+	}
+	runs := array.NewRunEndEncodedArray(ends.NewArray(), short, short.Len(), 0)
+	for name, file := range map[string]string{
+		"prefixes": writeColumn(t, "prefixes.parquet", short),
+		"runs":     writeColumn(t, "one record.arrow", runs),
+		"views":    writeColumn(t, "one record.arrow", viewsOfOneText(10)),
+	} {
+		content, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		source := &countedReads{Reader: bytes.NewReader(content)}
+		reads := func(l buffers.Limits) int {
+			source.reads = 0
+			if _, err := format.OfFile(file).Open(t.Context(), source, l); err != nil {
+				t.Fatal(err)
+			}
+			return source.reads
+		}
+		if got, want := reads(buffers.NewLimits(8<<30)), reads(buffers.Limits{}); got != want {
+			t.Errorf("%s: %d reads, and %d without limits", name, got, want)
+		}
+	}
+}
+
 func TestLongTextsAreLoadedInChunksThatFitTheBudget(t *testing.T) {
 	for _, name := range []string{"long texts", "repeated texts"} {
 		file := writeColumn(t, "default.parquet", largeColumns[name]())
@@ -237,4 +323,23 @@ func TestNodesReadEachRowOnceWhateverTheirBudgets(t *testing.T) {
 			}
 		}
 	}
+}
+
+// The option makes the file look at its numbers again, outside of any statement.
+func TestBinaryAsTextLeavesNoPageMapped(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("the test reads /proc")
+	}
+	const rows = 2_200_000
+	numbers := []*memory.Buffer{nil, memory.NewBufferBytes(make([]byte, 8*rows))}
+	file := writeColumn(t, "one page.parquet",
+		array.MakeFromData(array.NewData(arrow.PrimitiveTypes.Uint64, rows, numbers, nil, 0, 0)))
+	temp := t.TempDir()
+	t.Setenv("TMPDIR", temp)
+	e := OpenEngine(t, engine.Options{Memory: smallBudget})
+	RunAll(t, e, "SELECT COUNT(*) FROM read_parquet('"+file+"', binary_as_string = true)")
+	WaitFor(t, func() bool {
+		mappings, _ := os.ReadFile("/proc/self/maps")
+		return !bytes.Contains(mappings, []byte(temp))
+	})
 }

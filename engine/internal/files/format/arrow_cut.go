@@ -19,6 +19,9 @@ const (
 	arrowValueBytes = 8       // a value in an array, besides its text
 	longArrowString = 64      // the mean length from which a dictionary may expand to very much text
 	mostArrowChunks = 1 << 20 // the number at which chunks are no longer cut
+
+	// Compression makes a buffer smaller by these factors. The latter is the limit of zstd.
+	usualArrowRatio, mostArrowRatio = 4.0, 1 << 15
 )
 
 // arrowContent is what the metadata of a record or a dictionary says about its size.
@@ -49,34 +52,37 @@ func (m *arrowMessage) describe(record *flatbuffers.Table, body int64) {
 	}
 }
 
-// readLengths completes the content of a compressed message: each buffer begins with its length.
-// ratio is that of an earlier message, or 0. It saves the requests to a server.
-func (r *arrowReader) readLengths(m *arrowMessage, ratio float64) float64 {
-	var prefix [8]byte
-	for _, b := range m.packed {
-		size := int64(float64(b[1]) * ratio)
-		if ratio == 0 || !r.limits.Remote {
-			_, _ = r.source.ReadAt(prefix[:], b[0]) // a later read reports the error
-			size = int64(binary.LittleEndian.Uint64(prefix[:]))
+// completeContents adds the uncompressed buffers to the contents of the messages. Each buffer
+// begins with its length, which is estimated if it costs a request or cannot matter.
+func (r *arrowReader) completeContents(messages []arrowMessage) {
+	ratio, isKnown := usualArrowRatio, !r.limits.IsTight()
+	for i := range messages {
+		m := &messages[i]
+		isSmall := m.size <= r.limits.Large()/mostArrowRatio
+		isEstimated := isSmall || r.limits.Remote && isKnown
+		for _, b := range m.packed {
+			size := int64(float64(b[1]) * ratio)
+			if !isEstimated {
+				var prefix [8]byte
+				_, _ = r.source.ReadAt(prefix[:], b[0]) // a later read reports the error
+				size = int64(binary.LittleEndian.Uint64(prefix[:]))
+			}
+			size = min(max(size, b[1]), r.mostBuffer()) // -1 says that it is not compressed
+			m.bytes, m.most, m.loaded = m.bytes+size, max(m.most, size), m.loaded+size+arrowAlignment
 		}
-		size = min(max(size, b[1]), r.mostBuffer()) // -1 says that it is not compressed
-		m.bytes, m.most, m.loaded = m.bytes+size, max(m.most, size), m.loaded+size+arrowAlignment
+		if !isEstimated && m.packed != nil {
+			ratio, isKnown = float64(m.bytes)/float64(m.size), true
+		}
+		m.packed, m.loaded = nil, min(m.loaded, m.size+4*r.mostBuffer()) // the lengths may be wrong
 	}
-	m.packed, m.loaded = nil, min(m.loaded, m.size+4*r.mostBuffer()) // the lengths may be wrong
-	return float64(m.bytes) / float64(m.size)
 }
 
 // limit cuts the chunks into smaller ones where they exceed l, and finds the types that depend on
 // the values.
 func (r *arrowReader) limit(ctx context.Context, l buffers.Limits) error {
 	r.limits = l
-	for i := range r.dicts {
-		r.readLengths(&r.dicts[i], 0)
-	}
-	ratio := 0.0
-	for i := range r.records {
-		ratio = r.readLengths(&r.records[i], ratio)
-	}
+	r.completeContents(r.dicts)
+	r.completeContents(r.records)
 	before := r.chunks
 	r.chunks, r.sizes = nil, make([]int64, len(r.fields))
 	for _, c := range before {
@@ -84,7 +90,6 @@ func (r *arrowReader) limit(ctx context.Context, l buffers.Limits) error {
 			return err
 		}
 	}
-	r.isCut = len(r.chunks) > len(before)
 	return recovering(func() error { return r.widen(ctx) })
 }
 
@@ -107,11 +112,11 @@ func (r *arrowReader) cutChunk(ctx context.Context, c arrowChunk) error {
 			return len(r.chunks) < mostArrowChunks
 		})
 	}
-	isCut := false
-	if r.mayBeUneven(m) {
+	isDone := false
+	if r.mayBeUneven(c.record) {
 		_ = recovering(func() error { // a later read reports the error
 			return r.withRecord(ctx, c.record, func(record arrow.RecordBatch) {
-				isCut = cut(func(lo, hi int) []int64 {
+				isDone = cut(func(lo, hi int) []int64 {
 					for i := range sizes {
 						sizes[i] = decodedBytes(record.Column(i), lo, hi)
 					}
@@ -120,29 +125,32 @@ func (r *arrowReader) cutChunk(ctx context.Context, c arrowChunk) error {
 			})
 		})
 	}
-	isCut = isCut || cut(func(lo, hi int) []int64 {
+	isDone = isDone || cut(func(lo, hi int) []int64 {
 		r.estimate(sizes, m, hi-lo)
 		return sizes
 	})
-	if !isCut {
+	if !isDone {
 		r.chunks = append(r.chunks[:first], c)
 	}
+	r.isCut = r.isCut || len(r.chunks) > first+1
 	return ctx.Err()
 }
 
 // mayBeUneven reports whether some rows of a record may take far more than its metadata suggests.
-func (r *arrowReader) mayBeUneven(m arrowMessage) bool {
+func (r *arrowReader) mayBeUneven(record int) bool {
+	m := r.records[record]
 	isLong := func(d arrowMessage) bool {
 		return d.bytes > longArrowString*d.rows && d.bytes/max(d.rows, 1)*m.rows > r.limits.Large()/4
 	}
 	hasRuns := func(f arrow.Field) bool {
 		return f.Type.ID() == arrow.RUN_END_ENCODED && !arrow.IsPrimitive(valuesOf(f.Type).ID())
 	}
-	if !r.limits.IsSet() {
-		return false
-	}
+	// Views can refer to the same text. Most do not, so the first record decides about the others.
+	mayShareText := r.views[nil] > 0 && (record == 0 || r.isCut)
+	mayRepeat := mayShareText && !r.limits.Remote || slices.ContainsFunc(r.schema.Fields(), hasRuns)
 	isLarge := m.most > r.limits.Large() && !r.limits.Remote
-	return isLarge || slices.ContainsFunc(r.dicts[:m.dicts], isLong) || slices.ContainsFunc(r.schema.Fields(), hasRuns)
+	needsValues := isLarge || mayRepeat && r.limits.IsTight()
+	return needsValues || slices.ContainsFunc(r.dicts[:m.dicts], isLong)
 }
 
 // estimate sets the bytes of each column in some rows of a record. Those whose values have no fixed

@@ -58,6 +58,39 @@ func TestADamagedByteOfArrowTakesLittleMemory(t *testing.T) {
 	}
 }
 
+// countedReads counts the reads of a file.
+type countedReads struct {
+	*bytes.Reader
+	reads int
+}
+
+func (c *countedReads) ReadAt(b []byte, at int64) (int, error) {
+	c.reads++
+	return c.Reader.ReadAt(b, at)
+}
+
+func TestTheLengthsOfBuffersAreReadOnlyIfTheyMayMatter(t *testing.T) {
+	for name, c := range map[string]struct {
+		budget, size int64
+		remote       bool
+		reads        int
+	}{
+		"large records":          {8 << 30, 1 << 30, false, 6},
+		"small records":          {8 << 30, 1 << 10, false, 0},
+		"remote":                 {8 << 30, 1 << 30, true, 0},
+		"remote, a small budget": {64 << 20, 1 << 30, true, 2},
+	} {
+		source := &countedReads{Reader: bytes.NewReader(make([]byte, 100))}
+		r, l := &arrowReader{source: source, schema: arrow.NewSchema(nil, nil)}, buffers.NewLimits(c.budget)
+		l.Remote = c.remote
+		content := arrowContent{packed: [][2]int64{{0, 50}, {50, 50}}}
+		r.records = slices.Repeat([]arrowMessage{{size: c.size, arrowContent: content}}, 3)
+		if err := r.limit(t.Context(), l); err != nil || source.reads != c.reads {
+			t.Errorf("%s: %d reads, error %v", name, source.reads, err)
+		}
+	}
+}
+
 // Polars 1.44 wrote these files with write_ipc. Their schemas have no prefix, and the dictionary of
 // the column kind follows the rows.
 func TestArrowFilesOfPolars(t *testing.T) {

@@ -69,7 +69,8 @@ func (f *File) profileOf(ctx context.Context, group int, n *node, largeDict bool
 		bytes, repeatsLong = bytes+text, text > 4*c.plain && text > longString*values
 	}
 	even, isLarge := profile{{rows, bytes}}, bytes > f.limits.Large() || repeatsLong && bytes > f.limits.Large()/8
-	mayHideText := hasPrefixes && c.plain > mostCoded && !c.hasCodedBounds()
+	mayBeLong := c.plain > mostCoded && !c.hasCodedBounds()
+	mayHideText := hasPrefixes && mayBeLong && f.limits.IsTight()
 	if !isLarge && !mayHideText || f.limits.Remote {
 		return even
 	}
