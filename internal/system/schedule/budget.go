@@ -19,14 +19,15 @@ type budget struct {
 	hadLocks  bool   // the last owner had locks
 
 	// count sets these.
-	all         usage
-	formerOwner *Job // the oldest that is between two plans, with much memory and time left
+	all  usage
+	next *Job // younger jobs do not become the owner before it; may be nil
 }
 
 // claim is the state of a job in one budget.
 type claim struct {
 	ownedUntil time.Duration // 0 until the job first owns the budget
 	counted    usage         // its part of budget.all
+	starves    bool          // see budget.starves
 }
 
 // usage is the memory of some jobs.
@@ -67,7 +68,7 @@ func (b *budget) hasOutlived(j *Job, now time.Duration) bool {
 
 // count must precede the methods below.
 func (b *budget) count(now time.Duration) {
-	b.all, b.formerOwner = usage{}, nil
+	b.all, b.next = usage{}, nil
 	if b.limit == 0 {
 		return
 	}
@@ -77,6 +78,7 @@ func (b *budget) count(now time.Duration) {
 	for _, j := range b.jobs {
 		c, size := &j.claims[b.index], j.size()
 		c.counted = usage{total: size}
+		isNext := c.starves
 		switch {
 		case j.stalled && c.ownedUntil == 0:
 			c.counted.lasting, c.counted.stalled, c.counted.idle = size, size, size
@@ -86,8 +88,11 @@ func (b *budget) count(now time.Duration) {
 			c.counted.shared = size
 		case c.ownedUntil == 0, b.hasOutlived(j, now):
 			c.counted.lasting = size
-		case j != b.owner && b.formerOwner == nil && size > b.shared/2:
-			b.formerOwner = j
+		case j != b.owner && size > b.shared/2: // it is between two plans, and has time left
+			isNext = true
+		}
+		if isNext && b.next == nil {
+			b.next = j
 		}
 		b.all = b.all.plus(c.counted, 1)
 	}
@@ -107,7 +112,7 @@ func (b *budget) admits(j *Job, now time.Duration) bool {
 	if b.owner == j || b.hasOutlived(j, now) {
 		return true
 	}
-	return b.owner == nil && (b.formerOwner == nil || !b.formerOwner.isOlder(j))
+	return b.owner == nil && (b.next == nil || !b.next.isOlder(j))
 }
 
 // admit makes j the owner, unless it has outlived that.

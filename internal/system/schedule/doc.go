@@ -42,7 +42,8 @@
 //
 // Ownership also ends with the plan, which in a cluster is a stage. For the rest of its second, a
 // job that keeps much memory between stages holds up only younger jobs, and all nodes have the same
-// order, that of the [Ticket]. Every other owner is a job with locks, if one waits.
+// order, that of the [Ticket]. Every other owner is a job with locks, if one waits. A job that
+// has waited four times as long as those that have its memory have run holds up younger ones, too.
 //
 // A job that has stalled, which means that it hardly computes, loses its ownership. That covers an
 // open cursor, a lock, and any cycle of waits that passes through the user's program. But it keeps

@@ -35,6 +35,9 @@ type Job struct {
 	wanted   chan struct{} // see Wanted; may be nil
 	isWanted bool
 
+	blockedFrom time.Duration // when it first could only wait for memory; 0 before
+	retries     bool          // see TryRetry
+
 	reason Reason
 	since  time.Duration // when waits was brought up to date
 	waits  Waits

@@ -260,3 +260,27 @@ func (m *machine) keepOutput(j *Job, bytes int64) int64 {
 	j.Use(bytes)
 	return bytes
 }
+
+// The first job is small for the engine, and the second is within its share of the quota.
+func TestAJobIsAskedForItsMemoryIfTheQuotaIsFull(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := New(2, 1<<20)
+		_, first := s.Begin(t.Context(), Ticket{User: 1}, 1000)
+		defer first.End()
+		_ = first.Acquire(t.Context(), 990, Fail, func() bool { return true })
+		first.Use(990)
+		go func() {
+			select {
+			case <-first.Wanted():
+			case <-t.Context().Done():
+			}
+			first.Use(-990)
+		}()
+		ctx, second := s.Begin(t.Context(), Ticket{User: 1}, 1000)
+		defer second.End()
+		time.Sleep(2 * ownedTime)
+		if err := second.Acquire(ctx, 20, Fail, func() bool { return first.Used() == 0 }); err != nil {
+			t.Error(err)
+		}
+	})
+}

@@ -282,3 +282,24 @@ func TestShortJobsHardlyWaitForMemoryBesideEightLongOnes(t *testing.T) {
 		})
 	})
 }
+
+// The large job needs its memory in one piece, and at any time some of the others leave it less.
+func TestALargeJobDoesNotStarveBesideClientsThatOverlap(t *testing.T) {
+	simulateMixes(t, func(ctx context.Context, t *testing.T, m *mix, r *rand.Rand) {
+		others := make([]statement, 60)
+		for i := range others {
+			others[i] = statement{bytes: mixLimit / 4, cpu: time.Duration(1000+r.IntN(2000)) * time.Millisecond}
+		}
+		var running sync.WaitGroup
+		defer running.Wait()
+		running.Go(func() { m.runClients(ctx, t, 4, others) })
+		time.Sleep(10 * time.Second)
+		ctx, j := m.Begin(ctx, Ticket{User: 1}, 0)
+		defer j.End()
+		defer m.release(j)
+		err := m.grow(ctx, j, mixLimit/8*7, Fail)
+		if _, waits := j.Waits(); err != nil || waits.Memory > time.Minute {
+			t.Errorf("it waits for %v: %v", waits.Memory, err)
+		}
+	})
+}

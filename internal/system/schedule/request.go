@@ -98,13 +98,16 @@ func (r *request) decide(now time.Duration) bool {
 	var short *budget // has too little free
 	for _, b := range j.budgets() {
 		others := b.others(j)
-		if b.limit == 0 || bytes <= max(b.share(others), j.allowed.Load()) {
+		isLarge := bytes > max(b.share(others), j.allowed.Load())
+		if b.limit == 0 || !isLarge && !r.takeFailed {
 			continue
 		}
-		if !b.admits(j, now) {
-			return false
+		if isLarge {
+			if !b.admits(j, now) {
+				return false
+			}
+			large = append(large, b)
 		}
-		large = append(large, b)
 		if bytes > b.limit-others.total && bytes <= b.limit { // take refuses more than the limit
 			short = b
 		}
@@ -160,6 +163,7 @@ func (r *request) end() {
 	j := r.job
 	close(r.ended)
 	r.ended, j.requests, j.checked = nil, without(j.requests, r), false
+	j.claims[0].starves, j.claims[1].starves = false, false
 	j.scheduler.requests--
 	j.updateWaits(j.scheduler.now())
 }

@@ -25,6 +25,8 @@ func (r *request) resolve(b *budget, bytes int64, now time.Duration) bool {
 		r.lacks, r.lacksFrom, r.hopeAt = true, now, now
 	}
 	b.markWanted(j)
+	c := &j.claims[b.index]
+	c.starves = false
 	missing := bytes + b.others(j).total - b.limit
 	if soon := r.freedSoon(b); soon > 0 && soon >= missing {
 		r.hopeAt = now
@@ -38,7 +40,11 @@ func (r *request) resolve(b *budget, bytes int64, now time.Duration) bool {
 	if !takeFailed && missing <= b.overdraft {
 		return true
 	}
-	if r.mustRestart(b, now) {
+	if j.blockedFrom == 0 {
+		j.blockedFrom = now
+	}
+	c.starves = b.starves(j, missing-b.overdraft, now)
+	if !c.starves && r.mustRestart(b, now) {
 		r.err = ErrRestart
 		return true
 	}
@@ -69,6 +75,20 @@ func (r *request) freedSoon(b *budget) (bytes int64) {
 		}
 	}
 	return bytes
+}
+
+// starves reports whether j lacks some bytes only because of jobs that have begun in the last part
+// of its wait. It then holds up younger ones, or new jobs could take the place of these forever.
+// An endless job soon ceases to count.
+func (b *budget) starves(j *Job, missing int64, now time.Duration) bool {
+	var recent int64
+	for _, other := range b.jobs {
+		isRecent := patience*(now-other.began) < now-j.blockedFrom
+		if isRecent && !other.stalled && other.claims[b.index].ownedUntil != 0 {
+			recent += other.size()
+		}
+	}
+	return missing > 0 && recent >= missing
 }
 
 // lacksWith reports whether j waits for memory that is not free, and has a fallback.
@@ -107,6 +127,21 @@ func (j *Job) OthersCompute() bool {
 	defer j.scheduler.mu.Unlock()
 	j.scheduler.startMonitor()
 	return j.scheduler.memory.isBusy(j)
+}
+
+// TryRetry reports whether j may run a plan again that has lacked disk space. Only one job does so
+// at a time, not counting those that have stalled: they may be waiting for j.
+func (j *Job) TryRetry() bool {
+	s := j.scheduler
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.startMonitor()
+	isRetrying := func(other *Job) bool { return other != j && other.retries && !other.stalled }
+	if slices.ContainsFunc(s.memory.jobs, isRetrying) {
+		return false
+	}
+	j.retries, j.stalled, j.checked = true, false, false
+	return true
 }
 
 // isDeadlocked reports whether all jobs that are not small lack memory and have no fallback, and
