@@ -71,7 +71,7 @@ func (d *distributor) Distribute(ctx context.Context, n plan.Node, o exec.Option
 		release()
 		return nil, err
 	}
-	rest.Release = release
+	rest.Release, rest.IsConsumed = release, d.consumed
 	if d.trace != nil {
 		d.trace.Plan, d.trace.stages = rest.Plan, q.stages
 	}

@@ -59,7 +59,10 @@ func (m *Memory) grow(g growth) error {
 	case err == nil:
 		return refusal
 	case errors.Is(err, schedule.ErrRestart):
-		return m.restarts.giveWay(m.refusal(g.bytes, g.what), g.bytes)
+		if err := m.restarts.giveWay(m.refusal(g.bytes, g.what), g.bytes); err != nil {
+			return err
+		}
+		return m.grow(g)
 	case errors.Is(err, schedule.ErrRefused):
 		return m.refusal(g.bytes, g.what)
 	}

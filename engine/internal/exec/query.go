@@ -44,7 +44,8 @@ type query struct {
 	given  Options     // opt before the query has changed it
 	checks *joinChecks // nil unless the plan has some
 
-	loop *loop // nil unless a recursion runs
+	loop     *loop     // nil unless a recursion runs
+	restarts *restarts // has made the query
 }
 
 var queryCount atomic.Uint64
@@ -81,6 +82,11 @@ func (q *query) runPlan(n plan.Node, last func(plan.Node) sink) (err error) {
 		if rest != nil {
 			defer rest.Release()
 			n, q.opt.Inputs = rest.Plan, rest.Inputs
+		}
+		if rest != nil && rest.IsConsumed {
+			if err := q.restarts.noteRows(); err != nil {
+				return err
+			}
 		}
 	}
 	if plan.AnyNode(n, plan.RunsUserCode) {
@@ -223,7 +229,9 @@ func Each(ctx context.Context, n plan.Node, o Options, f func(w int, b *vector.B
 	var r restarts
 	return r.run(ctx, n, o, func(q *query) error {
 		var s sink = eachSink(func(w int, b *vector.Batch) error {
-			r.noteRows()
+			if err := r.noteRows(); err != nil {
+				return err
+			}
 			return q.withGlobalSeq(b).InParts(q.text, func(b *vector.Batch) error { return f(w, b) })
 		})
 		if o.AnyOrder {

@@ -35,6 +35,8 @@ type Distributed struct {
 	Plan    plan.Node
 	Inputs  map[*plan.Exchange]Input
 	Release func() // frees the rows of Inputs
+
+	IsConsumed bool // the nodes have written the result somewhere, so the plan must not run again
 }
 
 // Unit runs a part of a fragment, here or on another node, with retries. It returns the whole

@@ -181,9 +181,12 @@ func (c *chanSink) send(ctx context.Context, b *vector.Batch, mayOverflow bool) 
 		}
 		w.taken = n
 	}
+	if err := c.restarts.noteRows(); err != nil {
+		c.memory.Shrink(w.taken)
+		return err
+	}
 	c.bytes.Add(w.bytes)
 	c.memory.addBuffered(w.taken)
-	c.restarts.noteRows()
 	c.ch <- w
 	return nil
 }

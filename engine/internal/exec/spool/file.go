@@ -1,10 +1,8 @@
 package spool
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"sync/atomic"
 
 	"github.com/zeebo/xxh3"
@@ -19,25 +17,7 @@ type Space struct {
 	tempfile.Space
 	// Unread counts the bytes of results whose readers have not asked for them yet.
 	Unread atomic.Int64
-
-	once sync.Once
-	lock chan struct{}
 }
-
-// Lock waits until no other caller is between Lock and Unlock. It is for queries that have lacked
-// space and run again, which must not do so at the same time.
-func (s *Space) Lock(ctx context.Context) error {
-	s.once.Do(func() { s.lock = make(chan struct{}, 1) })
-	select {
-	case s.lock <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
-}
-
-// Unlock follows a Lock that has succeeded.
-func (s *Space) Unlock() { <-s.lock }
 
 // Storage is what a File needs of the system.
 type Storage = tempfile.Storage

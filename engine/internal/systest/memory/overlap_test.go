@@ -2,14 +2,18 @@ package memory
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
+	"github.com/eau2db/eau2/internal/system/tempfile"
 )
 
 func TestAQueryRunsBesideAnEndlessOneAndThoseThatWaitForIt(t *testing.T) {
@@ -94,6 +98,50 @@ func TestOfTwoQueriesThatLackEachOthersDiskOneRestarts(t *testing.T) {
 	query := "SELECT COUNT(*), MAX(n) FROM (SELECT ROW_NUMBER() OVER (ORDER BY MD5(MEET(i, 290000)::TEXT)) n FROM RANGE(300000) r(i))"
 	if calls := checkTwoThatMeet(t, e, query); calls < 3 {
 		t.Errorf("the queries have run %d times", calls)
+	}
+}
+
+func TestAQueryWithNextvalRestarts(t *testing.T) {
+	e := OpenEngine(t, Options{Memory: sharedMemory, Threads: 1})
+	RunAll(t, e, "CREATE SEQUENCE numbers")
+	checkTwoThatMeet(t, e, `SELECT NEXTVAL('numbers') > 0,
+		LENGTH(GROUP_CONCAT('the row with the number ' || MEET(i, 130000))) FROM RANGE(260000) r(i)`)
+}
+
+func TestAQueryThatFitsAloneNeedsNoFolderForTemporaryFiles(t *testing.T) {
+	e := OpenEngine(t, Options{Memory: sharedMemory, Threads: 1})
+	Core(e).Space.Create = func() (tempfile.Storage, error) { return nil, fs.ErrPermission }
+	cursor, err := e.Query(t.Context(), strings.Replace(sortedRows, "90000", "110000", 1))
+	if err != nil || !cursor.Next() {
+		t.Fatal(err)
+	}
+	defer cursor.Close()
+	RunAll(t, e, "SELECT MAX(n) FROM (SELECT ROW_NUMBER() OVER (ORDER BY MD5(i::TEXT)) n FROM RANGE(100000) r(i))")
+}
+
+var nestedEngine atomic.Pointer[Engine]
+
+const tooLargeForDisk = "SELECT MAX(n) FROM (SELECT ROW_NUMBER() OVER (ORDER BY MD5(%s::TEXT)) n FROM RANGE(300000) r(i))"
+
+// AFTER_A_FAILURE(i) returns i. If that is 0, it first runs a query that fails.
+var _ = RegisterFunc("AFTER_A_FAILURE", func(i int64) (int64, error) {
+	if i == 0 {
+		ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+		defer cancel()
+		err := ErrorOf(nestedEngine.Load().Query(ctx, fmt.Sprintf(tooLargeForDisk, "i")))
+		if !errors.Is(err, ErrOutOfMemory) {
+			return 0, err
+		}
+	}
+	return i, nil
+})
+
+func TestAQueryThatLacksDiskDoesNotWaitForTheOneThatHasCalledIt(t *testing.T) {
+	e := OpenEngine(t, Options{Memory: 8 << 20, Threads: 1, TempLimit: 1 << 20})
+	nestedEngine.Store(e)
+	err := ErrorOf(e.Query(t.Context(), fmt.Sprintf(tooLargeForDisk, "AFTER_A_FAILURE(i)")))
+	if !errors.Is(err, ErrOutOfMemory) {
+		t.Error(err)
 	}
 }
 

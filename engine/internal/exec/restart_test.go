@@ -1,0 +1,79 @@
+package exec
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// attempts returns how often a plan runs, if its first attempt is f and the next succeed.
+func attempts(t *testing.T, o Options, f func(*restarts, *query) error) (count int, err error) {
+	var r restarts
+	o.Memory = NewMemory(1 << 20)
+	err = r.run(t.Context(), &plan.Values{}, o, func(q *query) error {
+		count++
+		if count > 1 {
+			return nil
+		}
+		return f(&r, q)
+	})
+	return count, err
+}
+
+// One worker may come to a row while another waits for memory.
+func TestAPlanEitherPassesARowOrGivesWay(t *testing.T) {
+	count, err := attempts(t, Options{}, func(r *restarts, q *query) error {
+		_ = r.noteRows()
+		_ = r.giveWay(&ErrMemory{}, 1)
+		return context.Cause(q.ctx)
+	})
+	if count != 1 || err != nil {
+		t.Errorf("with the row first, %d attempts: %v", count, err)
+	}
+	count, err = attempts(t, Options{}, func(r *restarts, _ *query) error {
+		return errors.Join(r.giveWay(&ErrMemory{}, 1), r.noteRows())
+	})
+	if count != 2 || err != nil {
+		t.Errorf("with the row last, %d attempts: %v", count, err)
+	}
+}
+
+func TestAPlanEndsWhenTheOneAroundItGivesWay(t *testing.T) {
+	count, err := attempts(t, Options{}, func(outer *restarts, q *query) error {
+		_ = outer.giveWay(&ErrMemory{}, 1)
+		var inner restarts
+		runs := 0
+		return inner.run(q.ctx, &plan.Values{}, q.given, func(q *query) error {
+			runs++
+			if runs > 1 {
+				t.Error("the inner plan has restarted")
+				return nil
+			}
+			return context.Cause(q.ctx)
+		})
+	})
+	if count != 2 || err != nil {
+		t.Errorf("%d attempts: %v", count, err)
+	}
+}
+
+// consuming stands for nodes that write the rows to a table themselves.
+type consuming struct{ Distributor }
+
+func (consuming) Distribute(_ context.Context, n plan.Node, _ Options) (*Distributed, error) {
+	return &Distributed{Plan: n, Release: func() {}, IsConsumed: true}, nil
+}
+
+func TestAPlanDoesNotRestartAfterOtherNodesHaveWrittenItsRows(t *testing.T) {
+	count, _ := attempts(t, Options{Remote: consuming{}}, func(r *restarts, q *query) error {
+		if err := q.start(r.n, func(plan.Node) sink { return eachSink(nil) }); err != nil {
+			t.Fatal(err)
+		}
+		return r.giveWay(&ErrMemory{}, 1)
+	})
+	if count != 1 {
+		t.Errorf("%d attempts", count)
+	}
+}
