@@ -207,8 +207,8 @@ func TestViewsOfOneTextAreLimitedByBytes(t *testing.T) {
 	checkChunks(t, writeColumn(t, "one record.arrow", want), want)
 }
 
-// The readers of a large dictionary share its page, so none may convert the numbers in place.
-func TestTimesInALargeDictionaryAreConvertedOnce(t *testing.T) {
+// Chunks share the page of a large dictionary, and the bounds in the footer.
+func TestTimesOfDayAreNotConvertedInPlace(t *testing.T) {
 	const rows = 2_200_000
 	b := array.NewTime64Builder(memory.DefaultAllocator, &arrow.Time64Type{Unit: arrow.Nanosecond})
 	for row := range rows {
@@ -227,6 +227,11 @@ func TestTimesInALargeDictionaryAreConvertedOnce(t *testing.T) {
 			t.Fatal(err)
 		} else if got := a.Value(7).Int; got != 7 {
 			t.Errorf("7 microseconds are %d", got)
+		}
+	}
+	for chunk := range f.Chunks() {
+		if most := f.ChunkStats(chunk, micros).Max; most.Int != rows-1 {
+			t.Fatalf("the maximum of chunk %d is %v", chunk, most)
 		}
 	}
 }
