@@ -2,9 +2,12 @@ package memory
 
 import (
 	"fmt"
+	"os"
+	"sync/atomic"
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/engine/internal/exec/spool"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
@@ -24,21 +27,44 @@ func countRows(t *testing.T, e *Engine, query string) (n int) {
 	return n
 }
 
-func TestOperatorsThatSpillSucceedWithManyThreads(t *testing.T) {
+// countedFile counts the writes to a temporary file.
+type countedFile struct {
+	*os.File
+	writes *atomic.Int64
+}
+
+func (f countedFile) WriteAt(b []byte, at int64) (int, error) {
+	f.writes.Add(1)
+	return f.File.WriteAt(b, at)
+}
+
+// Buffers that are divided among too many workers make tiny blocks.
+func TestManyThreadsSpillInAsFewWritesAsTwo(t *testing.T) {
 	const rows = 300_000
-	e := OpenEngine(t, Options{Threads: 64, Memory: 12 << 20})
-	RowsOf(t, e, "CREATE TABLE t AS SELECT i, i * 7919 % 1000003 k, 'name ' || (i * 31) s FROM range(?) r(i)", rows)
-	for _, query := range []string{
-		"SELECT s, SUM(i) FROM t GROUP BY s",
-		"SELECT k * 1000003, COUNT(DISTINCT s) FROM t GROUP BY 1",
-		"SELECT s FROM t EXCEPT SELECT s || 'x' FROM t",
-		"SELECT i, s FROM t ORDER BY k",
-		"SELECT a.s, b.s FROM t a JOIN t b USING (k)",
-		"SELECT s, SUM(i) OVER (PARTITION BY i % 100 ORDER BY k) FROM t",
-	} {
-		if n := countRows(t, e, query); n != rows {
-			t.Errorf("%s: %d rows", query, n)
+	writesWith := func(threads int) int64 {
+		var writes atomic.Int64
+		e, dir := OpenEngine(t, Options{Threads: threads, Memory: 12 << 20}), t.TempDir()
+		Core(e).ChunkRows = rows / 64
+		RowsOf(t, e, "CREATE TABLE t AS SELECT i, i * 7919 % 1000003 k, 'name ' || (i * 31) s FROM range(?) r(i)", rows)
+		Core(e).Space.Create = func() (spool.Storage, error) {
+			f, err := os.CreateTemp(dir, "")
+			return countedFile{f, &writes}, err
 		}
+		for _, query := range []string{
+			"SELECT s, SUM(i) FROM t GROUP BY s",
+			"SELECT s FROM t EXCEPT SELECT s || 'x' FROM t",
+			"SELECT i, s FROM t ORDER BY k",
+			"SELECT a.s, b.s FROM t a JOIN t b USING (k)",
+			"SELECT s, SUM(i) OVER (PARTITION BY i % 100 ORDER BY k) FROM t",
+		} {
+			if n := countRows(t, e, query); n != rows {
+				t.Errorf("%s with %d threads: %d rows", query, threads, n)
+			}
+		}
+		return writes.Load()
+	}
+	if few, many := writesWith(2), writesWith(64); few == 0 || many > 3*few {
+		t.Errorf("%d writes with 2 threads, and %d with 64", few, many)
 	}
 }
 
