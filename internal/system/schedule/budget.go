@@ -125,6 +125,12 @@ func (b *budget) admit(j *Job, now time.Duration) {
 	}
 }
 
+func (b *budget) disown(j *Job) {
+	if b.owner == j {
+		b.owner = nil
+	}
+}
+
 // isLong reports whether j computes, and has done so for as long as a job can own a budget.
 func (j *Job) isLong() bool { return j.cpu >= ownedTime && len(j.requests) == 0 }
 

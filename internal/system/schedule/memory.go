@@ -217,9 +217,7 @@ func (j *Job) EndPlan() {
 func (j *Job) releaseMemory() {
 	j.setReserved(0)
 	for _, b := range j.budgets() {
-		if b.owner == j {
-			b.owner = nil
-		}
+		b.disown(j)
 	}
 	j.scheduler.releases++
 	j.scheduler.decideRequests()

@@ -303,3 +303,25 @@ func TestALargeJobDoesNotStarveBesideClientsThatOverlap(t *testing.T) {
 		}
 	})
 }
+
+func TestJobsThatAllWaitRestartAtOnce(t *testing.T) {
+	simulateMixes(t, func(ctx context.Context, t *testing.T, m *mix, r *rand.Rand) {
+		var jobs sync.WaitGroup
+		start := time.Now()
+		for range 8 {
+			ctx, j := m.Begin(ctx, Ticket{User: 1}, 0)
+			m.take(j, mixLimit/7, Restart)
+			delay := time.Duration(1+r.IntN(10)) * time.Millisecond
+			jobs.Go(func() {
+				defer j.End()
+				defer m.release(j)
+				time.Sleep(delay)
+				_ = m.grow(ctx, j, mixLimit/7*5, Restart)
+			})
+		}
+		jobs.Wait()
+		if took := time.Since(start); took >= restartDelay {
+			t.Errorf("they take %v", took)
+		}
+	})
+}

@@ -71,8 +71,8 @@ func (r *request) submit() chan struct{} {
 	j.pause()
 	j.updateWaits(now)
 	s.startMonitor()
-	if used := j.used.Load(); j.reserved > used {
-		j.setReserved(used)
+	if used := j.used.Load(); j.reserved > used || r.lacks {
+		j.setReserved(min(j.reserved, used))
 		s.decideRequests()
 	}
 	return ended
@@ -117,6 +117,9 @@ func (r *request) decide(now time.Duration) bool {
 	}
 	if short != nil && !r.resolve(short, bytes, now) {
 		return false
+	}
+	if r.err == ErrRestart {
+		return true
 	}
 	if r.err != nil {
 		bytes = 0

@@ -11,6 +11,7 @@ const (
 	patience = 4
 
 	// restartDelay is how long a job keeps its memory while it waits, if others lack memory too.
+	// It applies only as long as some job computes.
 	restartDelay = time.Second
 
 	// maxIdleWait is how long a job waits for memory that only stalled jobs have. They may be waiting
@@ -45,7 +46,8 @@ func (r *request) resolve(b *budget, bytes int64, now time.Duration) bool {
 	}
 	c.starves = b.starves(j, missing-b.overdraft, now)
 	if !c.starves && r.mustRestart(b, now) {
-		r.err = ErrRestart
+		r.err, c.ownedUntil = ErrRestart, 0 // it queues again
+		b.disown(j)
 		return true
 	}
 	if b.isBusy(j) {
@@ -100,7 +102,10 @@ func (j *Job) lacksWith(fallback Fallback) bool {
 // Of those that can, the youngest does.
 func (r *request) mustRestart(b *budget, now time.Duration) bool {
 	j := r.job
-	if r.fallback != Restart || b.isSmall(j) || now-r.lacksFrom < restartDelay {
+	if r.fallback != Restart || b.isSmall(j) {
+		return false
+	}
+	if now-r.lacksFrom < restartDelay && b.isBusy(j) {
 		return false
 	}
 	isWanted := false
