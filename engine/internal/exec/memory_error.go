@@ -64,7 +64,7 @@ func (e *ErrMemory) withDisk(err error) error {
 	return &failed
 }
 
-func (m *Memory) refusal(n int64, what string) error {
+func (m *Memory) refusal(n int64, what string) *ErrMemory {
 	return &ErrMemory{What: what, Want: n, Limit: m.limit, OfUser: m.limit > 0 && m.Quota().Bytes == m.limit,
 		OfSession: m.limit > 0 && m.Caps().Bytes == m.limit}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -36,11 +37,11 @@ type restarts struct {
 
 // errGaveWay ends an attempt whose memory other statements need.
 type errGaveWay struct {
-	error       // the refusal
-	need  int64 // the bytes that the attempt would have had
+	*ErrMemory
+	need int64 // the bytes that the attempt would have had
 }
 
-func (e *errGaveWay) Unwrap() error { return e.error }
+func (e *errGaveWay) Unwrap() error { return e.ErrMemory }
 
 // run calls attempt with a new query for n each time, and ends that.
 func (r *restarts) run(ctx context.Context, n plan.Node, o Options, attempt func(*query) error) error {
@@ -62,13 +63,53 @@ func (r *restarts) run(ctx context.Context, n plan.Node, o Options, attempt func
 
 func (r *restarts) runOnce(ctx context.Context, attempt func(*query) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
-	r.q = newQuery(ctx, cancel, r.o)
-	r.q.restarts = r
-	defer r.q.end()
-	if m := r.q.opt.Memory; m != nil {
-		r.memory, r.cancel, m.restarts = m, cancel, r
+	q := newQuery(ctx, cancel, r.o)
+	defer q.end()
+	r.attach(q)
+	return attempt(q)
+}
+
+// attach makes q the running attempt.
+func (r *restarts) attach(q *query) {
+	r.q, q.restarts = q, r
+	if m := q.opt.Memory; m != nil {
+		r.memory, r.cancel, m.restarts = m, q.cancel, r
 	}
-	return attempt(r.q)
+}
+
+// feedInput is feed for an input of a union. If those before have passed on rows, the plan cannot
+// restart any more, but this input can until it has done so itself.
+func (q *query) feedInput(n plan.Node, s *countSink) error {
+	outer := q.restarts
+	if outer == nil || !outer.hasRows.Load() || q.loop != nil {
+		return q.feed(n, s)
+	}
+	if !optimize.HoldsRows(n) {
+		return q.feed(n, s)
+	}
+	r := &restarts{o: q.opt, hasEffects: hasEffects(n), lackedDisk: outer.lackedDisk}
+	s.restarts = r
+	for {
+		err := q.isolated(func(q *query) error {
+			r.attach(q)
+			return q.feed(n, s)
+		})
+		if r.gaveWay == nil {
+			return err
+		}
+		if err := r.awaitMemory(q.ctx); err != nil {
+			return err
+		}
+		q.opt.Stats.forget(n)
+	}
+}
+
+// awaitMemory waits until the memory is free that the attempt which gave way would have had.
+func (r *restarts) awaitMemory(ctx context.Context) error {
+	gaveWay, memory := r.gaveWay, r.o.Memory.For(ctx)
+	defer memory.close()
+	r.gaveWay = nil
+	return memory.Grow(gaveWay.need, gaveWay.What)
 }
 
 // prepare reports whether another attempt follows a failure, and waits for what that has lacked.
@@ -82,14 +123,11 @@ func (r *restarts) prepare(ctx context.Context, failure error) (again bool, err 
 	if !ok {
 		return false, failure
 	}
-	memory := r.o.Memory.For(ctx)
-	defer memory.close()
-	if gaveWay := r.gaveWay; gaveWay != nil {
-		r.gaveWay = nil
-		err := memory.Grow(gaveWay.need, refusal.What)
+	if r.gaveWay != nil {
+		err := r.awaitMemory(ctx)
 		return err == nil, err
 	}
-	if refusal.Disk != "" && r.isPossible() && r.awaitDisk(ctx, memory) {
+	if refusal.Disk != "" && r.isPossible() && r.awaitDisk(ctx) {
 		return true, nil
 	}
 	if err := context.Cause(ctx); err != nil {
@@ -99,9 +137,10 @@ func (r *restarts) prepare(ctx context.Context, failure error) (again bool, err 
 	return r.q.retryWithFewWorkers(r.n, &r.o, failure) || isCoordinator && r.o.Remote.SaveMemory(), failure
 }
 
-// noteRows must be called before a row leaves the plan. It fails if the attempt has given way.
+// noteRows must be called before a row leaves the plan. It fails if the attempt has given way. r may
+// be nil.
 func (r *restarts) noteRows() error {
-	if r.hasRows.Load() {
+	if r == nil || r.hasRows.Load() {
 		return nil
 	}
 	r.mu.Lock()
@@ -118,7 +157,7 @@ func (r *restarts) isPossible() bool { return r != nil && !r.hasRows.Load() && !
 
 // giveWay ends the running attempt, which was refused n more bytes. It returns the cause, or nil if
 // a row has left the plan meanwhile.
-func (r *restarts) giveWay(refusal error, n int64) error {
+func (r *restarts) giveWay(refusal *ErrMemory, n int64) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.hasRows.Load() {
@@ -152,9 +191,9 @@ const diskPoll = 50 * time.Millisecond
 // awaitDisk waits until the temporary files of others have no more than the share of open cursors,
 // or none of them computes. The first failure always gets another attempt: the files that caused it
 // may be gone by now, or the plan may have spilled only because of others.
-func (r *restarts) awaitDisk(ctx context.Context, memory *Memory) bool {
-	space, isFirst := r.o.Space, !r.lackedDisk
-	if memory == nil || space == nil || !memory.job.HasOverlapped() {
+func (r *restarts) awaitDisk(ctx context.Context) bool {
+	space, job, isFirst := r.o.Space, r.q.job, !r.lackedDisk
+	if space == nil || !job.HasOverlapped() {
 		return false
 	}
 	r.lackedDisk = true
@@ -171,13 +210,13 @@ func (r *restarts) awaitDisk(ctx context.Context, memory *Memory) bool {
 	}
 	for {
 		mustWait := !hasRoom()
-		if mustWait && !memory.job.OthersCompute() {
+		if mustWait && !job.OthersCompute() {
 			if !isFirst {
 				return false
 			}
 			mustWait = false
 		}
-		if !mustWait && memory.job.TryRetry() {
+		if !mustWait && job.TryRetry() {
 			return true
 		}
 		select {

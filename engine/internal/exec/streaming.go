@@ -162,8 +162,9 @@ func (p *projectWorker) morselDone(seq uint64) error {
 // countSink counts the morsels, and notes when the downstream sink needs no more rows.
 type countSink struct {
 	sink
-	morsels atomic.Uint64
-	stopped atomic.Bool
+	morsels  atomic.Uint64
+	stopped  atomic.Bool
+	restarts *restarts // of the input; may be nil
 }
 
 func (c *countSink) worker(w int) (sinkWorker, error) {
@@ -176,9 +177,17 @@ type countWorker struct {
 	c          *countSink
 }
 
-func (w *countWorker) push(b *vector.Batch) error { return w.c.note(w.sinkWorker.push(b)) }
+func (w *countWorker) push(b *vector.Batch) error {
+	if err := w.c.restarts.noteRows(); err != nil {
+		return err
+	}
+	return w.c.note(w.sinkWorker.push(b))
+}
 
 func (w *countWorker) morselDone(seq uint64) error {
+	if err := w.c.restarts.noteRows(); err != nil {
+		return err
+	}
 	w.c.morsels.Add(1)
 	return w.c.note(w.sinkWorker.morselDone(seq))
 }

@@ -46,7 +46,7 @@ func (c *concatenation) add(in, to plan.Node) error {
 	if to != nil {
 		counted.sink = c.q.observe(in, to, c.sink)
 	}
-	if err := c.q.feed(in, counted); err != nil {
+	if err := c.q.feedInput(in, counted); err != nil {
 		return err
 	}
 	c.stopped = counted.stopped.Load()

@@ -93,6 +93,14 @@ func TestOfTwoQueriesThatLackEachOthersMemoryOneRestarts(t *testing.T) {
 	}
 }
 
+func TestALaterInputOfAUnionRestartsAlone(t *testing.T) {
+	e := OpenEngine(t, Options{Memory: sharedMemory, Threads: 1})
+	query := "SELECT 0 UNION ALL SELECT LENGTH(GROUP_CONCAT('the row with the number ' || MEET(i, 130000))) FROM RANGE(260000) r(i)"
+	if calls := checkTwoThatMeet(t, e, query); calls < 3 {
+		t.Errorf("the queries have run %d times", calls)
+	}
+}
+
 func TestOfTwoQueriesThatLackEachOthersDiskOneRestarts(t *testing.T) {
 	e := OpenEngine(t, Options{Memory: 8 << 20, Threads: 1, TempLimit: 44 << 20})
 	query := "SELECT COUNT(*), MAX(n) FROM (SELECT ROW_NUMBER() OVER (ORDER BY MD5(MEET(i, 290000)::TEXT)) n FROM RANGE(300000) r(i))"
