@@ -213,7 +213,7 @@ func (r *Replacement) commitCopy(ctx context.Context, t *Table) error {
 		return err
 	}
 	w.replacement = r
-	c := newCopier(w, t)
+	c := newCopier(ctx, w, t)
 	defer c.close()
 	addLater := func() error {
 		later, err := r.Later(ctx)

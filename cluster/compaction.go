@@ -12,6 +12,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -73,10 +74,12 @@ func (n *Node) compact(ctx context.Context, of string) (merged bool, err error) 
 			}
 			return false, err
 		}
-		if err = n.memory.Grow(mergeCopies*bytes, "the compaction of a table"); err != nil {
+		job := schedule.JobOf(ctx)
+		if err = n.growForCompaction(job, mergeCopies*bytes); err != nil {
 			continue
 		}
 		n.memory.Shrink(mergeCopies * bytes) // the copier reserves what it needs
+		job.Use(-mergeCopies * bytes)
 		if err := n.mergeSegments(ctx, run, bytes); err != nil {
 			for _, s := range run {
 				s.stored.size.Store(nil) // one that has become unreadable must not hold up the others
@@ -288,7 +291,7 @@ func (n *Node) mergeSegments(ctx context.Context, run []mergeInput, bytes int64)
 	if err := w.begin(ctx); err != nil {
 		return err
 	}
-	c := newCopier(w, table)
+	c := newCopier(ctx, w, table)
 	defer c.close()
 	for _, p := range pieces {
 		if err := c.add(ctx, p, chunkRange{0, p.Chunks()}); err != nil {

@@ -25,14 +25,19 @@ type copier struct {
 	limit    int64 // bytes in the builders at which a chunk is full
 	held     int64 // the bytes reserved in the budget
 	reserved int64 // the part of held for the builders
+
+	// The job counts held, and the second copy of a table in memory. So statements that lack these
+	// bytes know that they will be released.
+	job    *schedule.Job
+	copied int64
 }
 
 // copyRows is the number of rows that are copied before the copier checks whether a chunk is full.
 const copyRows = 4096
 
 // newCopier returns a copier for rows with the columns of t. The caller must close it.
-func newCopier(w *Writer, t *Table) *copier {
-	c := &copier{w: w, fields: t.Fields(), limit: 1 << 30}
+func newCopier(ctx context.Context, w *Writer, t *Table) *copier {
+	c := &copier{w: w, job: schedule.JobOf(ctx), fields: t.Fields(), limit: 1 << 30}
 	if limited, ok := w.node.memory.(storage.LimitedBudget); ok {
 		c.limit = min(c.limit, limited.Limit()/4/mergeCopies)
 	}
@@ -66,8 +71,19 @@ func (c *copier) widen(segments *Table) {
 	}
 }
 
+// growForCompaction takes bytes of the budget, and counts them for a job. It never waits for other
+// jobs, since a compaction holds locks.
+func (n *Node) growForCompaction(job *schedule.Job, bytes int64) error {
+	job.Use(bytes)
+	err := n.memory.Grow(bytes, "the compaction of a table")
+	if err != nil {
+		job.Use(-bytes)
+	}
+	return err
+}
+
 func (c *copier) take(bytes int64) error {
-	err := c.w.node.memory.Grow(bytes, "the compaction of a table")
+	err := c.w.node.growForCompaction(c.job, bytes)
 	if err == nil {
 		c.held += bytes
 	}
@@ -78,7 +94,8 @@ func (c *copier) take(bytes int64) error {
 func (c *copier) close() {
 	_ = c.w.Abort() // else the next Open removes the files
 	c.w.node.memory.Shrink(c.held)
-	c.held = 0
+	c.job.Use(-c.held - c.copied)
+	c.held, c.copied = 0, 0
 }
 
 // add copies a range of the chunks of t.
@@ -182,6 +199,10 @@ func (c *copier) flush(ctx context.Context) error {
 	arrays := make([]*column.Array, len(c.builders))
 	for col, b := range c.builders {
 		arrays[col] = b.Finish()
+	}
+	if !c.w.node.onDisk() {
+		c.job.Use(c.reserved)
+		c.copied += c.reserved
 	}
 	c.chunks++
 	return c.w.WriteNested(ctx, c.chunks-1, arrays, nil, c.dicts)
@@ -293,7 +314,7 @@ func copyRuns(
 		}
 		return piece, []int{piece.Chunks()}, nil
 	}
-	c := newCopier(w, t)
+	c := newCopier(ctx, w, t)
 	defer c.close()
 	for _, run := range runs {
 		if err := c.add(ctx, t, run); err != nil {
