@@ -236,6 +236,7 @@ func rewriteChunks(ctx context.Context, t *Table, runs []chunkRange, buffered bo
 	if err != nil {
 		return nil, err
 	}
+	piece.stored.runEnds.Store(&ends)
 	return newRewritten(t, runs, piece, ends), nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/column"
 )
 
 // The compaction of a table in the log rewrites chunks in their places: those that are a quarter
@@ -162,14 +163,34 @@ func (g *tableVersion) smallRun(n int, limit int64, mayMerge func(piece *Table) 
 		if g.isSortedBy(c, key) {
 			continue
 		}
-		if full := c.deleted == nil && c.index < p.Chunks()-1 && rows >= minGarbage; !full && mayMerge(p) {
-			sizes[i].bytes = rows * (8*int64(len(g.fields)) + p.Bytes()/max(p.Rows(), minGarbage))
+		if full := c.deleted == nil && p.wasFull(c.index); !full && mayMerge(p) {
+			sizes[i].bytes = rows * (8*int64(len(g.fields)) + p.rowBytes(c.index))
 		}
 	}
 	if run, _ := nextRun(sizes, limit); run.hi > run.lo {
 		return []chunkRange{run}
 	}
 	return nil
+}
+
+// wasFull reports whether the writer of a piece ended a chunk because of its size. Few long rows
+// can fill one, and to merge those would give the same chunks again and again.
+func (t *Table) wasFull(chunk int) bool {
+	if ends := t.stored.runEnds.Load(); ends != nil && !slices.Contains(*ends, chunk+1) {
+		return true
+	}
+	return chunk < t.Chunks()-1 && t.ChunkRows(chunk) >= minGarbage
+}
+
+// rowBytes returns about the size of a row in a chunk of a piece: stored, or unpacked if more.
+func (t *Table) rowBytes(chunk int) int64 {
+	unpacked := int64(0)
+	for col, f := range t.Fields() {
+		if f.Type == column.String {
+			unpacked += t.arraySize(chunk, col)
+		}
+	}
+	return max(t.Bytes()/max(t.Rows(), minGarbage), unpacked/int64(max(t.ChunkRows(chunk), 1)))
 }
 
 // Logged reports whether t is in the log, so that its dictionaries and statistics may have values

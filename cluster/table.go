@@ -326,6 +326,7 @@ type stored struct {
 
 	backlog atomic.Int64                // a table's new segments that wait for compaction
 	size    atomic.Pointer[segmentSize] // a segment's size; nil if it is not known yet
+	runEnds atomic.Pointer[[]int]       // see copyRuns; nil unless this process has rewritten the piece
 
 	knowsMerges atomic.Bool   // see Node.learnEarlierMerges
 	compactedAt atomic.Uint64 // a head's version; see Node.historyIsDue
