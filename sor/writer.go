@@ -17,7 +17,8 @@ import (
 // <>, and BOOL values are 0 and 1. A FLOAT is the shortest text that gives the same bits, always
 // with a point or an exponent. Inference also gives the same types, for every column with a value
 // in the first 500 rows: if an INT column has only 0 and 1 there, its first value is written as +0
-// or +1, which is always an INT. If these rows are long, further values may get the sign. Only one
+// or +1, which is always an INT. Of rows that have over 4 MB together, only the first count for
+// this; a column without a value in those gets the sign on each 0 and 1 up to row 500. Only one
 // goroutine may use a Writer at a time.
 type Writer struct {
 	w      io.Writer
@@ -25,7 +26,7 @@ type Writer struct {
 	buf    []byte
 	rows   int64
 	ints   []firstInt // nil once the first rows are written
-	signs  bool       // the first rows are too long to hold back, so each 0 and 1 in them gets a sign
+	signed []bool     // the columns whose 0 and 1 get a sign at once: see maxHeldBytes; may be nil
 	err    error      // the error of w
 }
 
@@ -148,8 +149,13 @@ func (w *Writer) refuse(start, i int, err error) error {
 func (w *Writer) end() error {
 	w.buf = append(w.buf, '\n')
 	w.rows++
-	if w.rows == DefaultSample || w.ints != nil && len(w.buf) >= maxHeldBytes {
-		w.signs = w.rows < DefaultSample
+	if w.rows == DefaultSample {
+		w.signed = nil
+		w.markInts()
+	} else if w.ints != nil && len(w.buf) >= maxHeldBytes {
+		for _, f := range w.ints {
+			w.signed = append(w.signed, f.at == 0)
+		}
 		w.markInts()
 	}
 	if w.ints == nil && len(w.buf) >= writeBytes {
@@ -216,7 +222,7 @@ func (w *Writer) int(i int, v int64) {
 		if f.wide == 0 && v != 0 && v != 1 {
 			f.wide = len(w.buf)
 		}
-	} else if w.signs && (v == 0 || v == 1) {
+	} else if uint64(v) <= 1 && w.signed != nil && w.signed[i] {
 		w.buf = append(w.buf, '+')
 	}
 	w.buf = strconv.AppendInt(w.buf, v, 10)
