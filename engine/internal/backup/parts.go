@@ -18,9 +18,10 @@ import (
 const partCopies = 4
 
 // partBytes returns the most memory that the arrays of a part may take, for the statement of ctx.
+// A write under a small budget fills a quarter of that, and its chunks should stay whole.
 func partBytes(ctx context.Context) int64 {
 	if m := exec.MemoryOf(ctx, nil); m != nil {
-		return max(m.Limit()/8, 8<<20)
+		return max(m.Limit()/8, min(m.Limit()/3, 32<<20), 8<<20)
 	}
 	return math.MaxInt64
 }

@@ -1,7 +1,9 @@
 package memory
 
 import (
+	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -86,6 +88,9 @@ func TestCodesThatBecomePlainFitTheBudget(t *testing.T) {
 		CREATE TABLE t AS SELECT i, REPEAT('x', 1000) || i % 2 AS v FROM RANGE(30000) r(i)
 		CREATE TABLE u AS FROM t UNION ALL SELECT -1, REPEAT('y', 2000)
 		SELECT SUM(LENGTH(v)) FROM u => 30032000`)
+	if n := chunksOf(t, e, "u"); n < 8 {
+		t.Errorf("30 MB are in %d chunks", n)
+	}
 }
 
 func TestABackupCutsChunksThatAreTooLarge(t *testing.T) {
@@ -140,5 +145,51 @@ func TestCopyWritesLongValuesInEachFormat(t *testing.T) {
 		if name == "t.parquet" {
 			Expect(t, reader, "SELECT COUNT(DISTINCT row_group_id) > 1 FROM parquet_metadata('"+path+"') => true")
 		}
+	}
+}
+
+// A backup must not cut the chunks that its own budget has made: a DELETE would shift their parts.
+func TestABackupAfterADeleteStaysSmall(t *testing.T) {
+	e, place := OpenEngine(t, Options{Dir: t.TempDir(), Threads: 2, Memory: 64 << 20}), t.TempDir()
+	columns := ""
+	for k := range 10 {
+		columns += fmt.Sprintf(", (i + %d) * i %% 1000003 AS c%[1]d", k)
+	}
+	backUp := func() (bytes int64) {
+		RunAll(t, e, "BACKUP INTO '"+place+"'")
+		files, _ := filepath.Glob(filepath.Join(place, "*", "*")) // the pattern is valid
+		for _, name := range files {
+			if info, err := os.Stat(name); err == nil {
+				bytes += info.Size()
+			}
+		}
+		return bytes
+	}
+	RunAll(t, e, "CREATE TABLE t AS SELECT i"+columns+" FROM RANGE(131072) r(i)")
+	first := backUp()
+	RunAll(t, e, "DELETE FROM t WHERE i = 5")
+	if added := backUp() - first; added > first/20 {
+		t.Errorf("the second backup adds %d bytes to %d", added, first)
+	}
+}
+
+func TestATableWriterEndsChunksOfLongTexts(t *testing.T) {
+	e := OpenEngine(t, Options{Dir: t.TempDir(), Threads: 2, Memory: 16 << 20})
+	w, err := e.Create(t.Context(), "t", []Column{{Name: "v", Type: String}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer w.Abort()
+	texts := make([]string, 400)
+	for i := range texts {
+		texts[i] = strings.Repeat(fmt.Sprintf("%10d", i), 5000)
+		err = errors.Join(err, w.Row(texts[i]))
+	}
+	if err := errors.Join(err, w.Slices(Slice("v", texts)), w.Commit(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+	Expect(t, e, "SELECT SUM(LENGTH(v)), COUNT(DISTINCT LEFT(v, 10)) FROM t => 40000000 400")
+	if n := chunksOf(t, e, "t"); n < 10 {
+		t.Errorf("40 MB are in %d chunks", n)
 	}
 }
