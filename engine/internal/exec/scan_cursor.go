@@ -2,7 +2,6 @@ package exec
 
 import (
 	"context"
-	"math/bits"
 	"slices"
 	"sync"
 
@@ -73,17 +72,16 @@ func (r *chunkReader) nextSize() int {
 
 // fit returns n, or less if n rows from lo on would take more than memory, unless that is 0.
 func (r *chunkReader) fit(lo, n int, memory int64) int {
+	if memory <= 0 {
+		return n
+	}
 	cols := r.scan.node.Cols
-	for memory > 0 && n > 1 {
-		size := int64(0)
+	n, _ = contract.FitRows(n, max(memory, smallChunk)+blockBytes*int64(len(cols)), func(n int) (size int64) {
 		for _, col := range cols {
 			size += r.ranges.Size(r.morsel.chunk, col, lo, n)
 		}
-		if size <= max(memory, smallChunk)+blockBytes*int64(len(cols)) {
-			break
-		}
-		n = 1 << (bits.Len(uint(n-1)) - 1)
-	}
+		return size
+	})
 	return n
 }
 

@@ -8,20 +8,37 @@ import "github.com/eau2db/eau2/column"
 // InParts calls f for consecutive parts of b. Each is one row, or has up to about some bytes of
 // strings and nested values. Dictionary codes do not count, and a constant counts once.
 func (b *Batch) InParts(bytes int64, f func(*Batch) error) error {
+	return b.inParts((*Batch).copiedText, bytes, f)
+}
+
+// InPlainParts is InParts for a copy in which codes and constants are written out: see TextBounds.
+func (b *Batch) InPlainParts(bytes int64, f func(*Batch) error) error {
+	return b.inParts((*Batch).plainText, bytes, f)
+}
+
+func (b *Batch) inParts(measure func(*Batch) int64, bytes int64, f func(*Batch) error) error {
 	if b.n <= 1 {
 		return f(b)
 	}
-	text := b.copiedText()
+	text := measure(b)
 	if text <= bytes {
 		return f(b)
 	}
 	rows := max(int(float64(b.n)*float64(bytes)/float64(text)), 1)
 	for lo := 0; lo < b.n; lo += rows {
-		if err := b.Part(lo, min(lo+rows, b.n)).InParts(bytes, f); err != nil {
+		if err := b.Part(lo, min(lo+rows, b.n)).inParts(measure, bytes, f); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// plainText returns the bytes that InPlainParts counts.
+func (b *Batch) plainText() (bytes int64) {
+	for _, bound := range b.TextBounds() {
+		bytes += bound
+	}
+	return bytes
 }
 
 // copiedText returns the bytes that InParts counts. It loads no strings.
