@@ -112,7 +112,7 @@ func (p *projectSink) newWorker() streamingWorker {
 			pw.exprs[i] = p.programs[i].New()
 		}
 	}
-	pw.room = vector.NewRoom(p.memory, pw.run)
+	pw.room, pw.recurs = vector.NewRoom(p.memory, pw.run), p.kept != nil
 	return pw
 }
 
@@ -127,6 +127,7 @@ type projectWorker struct {
 	sinkWorker             // downstream
 	exprs      []evaluator // nil for a plain column
 	from       []int       // the index of a plain column
+	recurs     bool        // it serves the rounds of a recursion, which are short and never spill
 	out        vector.Batch
 	cols       []*vector.Vec
 	room       *vector.Room
@@ -152,15 +153,18 @@ func (p *projectWorker) run(b *vector.Batch) error {
 
 // morselDone keeps an idle worker from holding on to the build side of a join that has ended.
 func (p *projectWorker) morselDone(seq uint64) error {
-	p.out.Forget()
+	if !p.recurs {
+		p.out.Forget()
+	}
 	return p.sinkWorker.morselDone(seq)
 }
 
 // countSink counts the morsels, and notes when the downstream sink needs no more rows.
 type countSink struct {
 	sink
-	morsels atomic.Uint64
-	stopped atomic.Bool
+	morsels  atomic.Uint64
+	stopped  atomic.Bool
+	restarts *restarts // of the input; may be nil
 }
 
 func (c *countSink) worker(w int) (sinkWorker, error) {
@@ -173,9 +177,17 @@ type countWorker struct {
 	c          *countSink
 }
 
-func (w *countWorker) push(b *vector.Batch) error { return w.c.note(w.sinkWorker.push(b)) }
+func (w *countWorker) push(b *vector.Batch) error {
+	if err := w.c.restarts.noteRows(); err != nil {
+		return err
+	}
+	return w.c.note(w.sinkWorker.push(b))
+}
 
 func (w *countWorker) morselDone(seq uint64) error {
+	if err := w.c.restarts.noteRows(); err != nil {
+		return err
+	}
 	w.c.morsels.Add(1)
 	return w.c.note(w.sinkWorker.morselDone(seq))
 }
