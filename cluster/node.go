@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/system/liveness"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
@@ -93,6 +94,7 @@ type Node struct {
 	compactor     compactor
 	sorter        compactor // sorts take long, and appends may wait for merges
 	retention     retention
+	activity      activity.Registry
 	copying       ctxMutex   // held by a repair, and by copyLoneReplicas
 	commits       ctxMutex   // serializes commits and renames in a cluster
 	locks         lockTable  // the locks that this node manages, for other nodes too

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/system/schedule"
 )
 
@@ -18,3 +19,6 @@ func (n *Node) beginJob(ctx context.Context) (context.Context, *schedule.Job) {
 	}
 	return budget.Scheduler().Begin(ctx, schedule.Ticket{User: schedule.Background}, 0)
 }
+
+// Activity returns the registry of the work on n. It is for package engine.
+func (n *Node) Activity() *activity.Registry { return &n.activity }

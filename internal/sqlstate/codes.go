@@ -89,6 +89,7 @@ const (
 	ObjectNotInPrerequisiteState = "55000"
 	ObjectInUse                  = "55006"
 	CannotChangeRuntimeParameter = "55P02"
+	LockNotAvailable             = "55P03"
 	QueryCanceled                = "57014"
 	AdminShutdown                = "57P01"
 	CannotConnectNow             = "57P03"

@@ -1,0 +1,131 @@
+package activity
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// Lock names a lock in the words that users see.
+type Lock struct {
+	Kind    string // such as "write"
+	Subject string `json:",omitempty"` // such as the stored name of a table
+	// Node is the id of the node for which the lock counts, or "" if the cluster has only one.
+	Node   string `json:",omitempty"`
+	Shared bool   `json:",omitempty"`
+}
+
+// Excludes reports whether a holder of l makes those wait who want other.
+func (l Lock) Excludes(other Lock) bool {
+	same := l.Kind == other.Kind && l.Subject == other.Subject && l.Node == other.Node
+	return same && !(l.Shared && other.Shared)
+}
+
+// ErrLockTimeout is the error of work that has waited for a lock as long as its lock_timeout.
+var ErrLockTimeout = sqlstate.New(sqlstate.LockNotAvailable, "canceling statement due to lock timeout")
+
+// Take waits for a lock. It may keep ctx until release is called.
+type Take func(ctx context.Context) (release func(), err error)
+
+// Acquire calls take, and records that the work of ctx waits for l, and then that it holds l until
+// release is called. The locks of a statement belong to its transaction, if it has one.
+func Acquire(ctx context.Context, l Lock, take Take) (release func(), err error) {
+	w := Of(ctx)
+	if w == nil {
+		return take(ctx)
+	}
+	stop := w.Await(l)
+	release, err = take(ctx)
+	stop()
+	if err != nil {
+		return nil, err
+	}
+	return w.Hold(l, release), nil
+}
+
+// WithTimeout returns a Take that fails with ErrLockTimeout after the Info.LockTimeout of its
+// work, but not before least: a request to another node takes time even if the lock is free.
+func WithTimeout(least time.Duration, take Take) Take {
+	return func(ctx context.Context) (func(), error) {
+		w := Of(ctx)
+		if w == nil || w.LockTimeout <= 0 {
+			return take(ctx)
+		}
+		ctx, cancel := context.WithCancelCause(ctx)
+		timer := time.AfterFunc(max(w.LockTimeout, least), func() { cancel(ErrLockTimeout) })
+		release, err := take(ctx)
+		if !timer.Stop() {
+			if err == nil {
+				release()
+			}
+			err = ErrLockTimeout
+		}
+		if err != nil {
+			cancel(nil)
+			return nil, err
+		}
+		return func() {
+			release()
+			cancel(nil)
+		}, nil
+	}
+}
+
+// wait is a wait for a lock.
+type wait struct {
+	lock  Lock
+	since time.Time
+}
+
+// Await records that w waits for l, until stop is called. w may be nil.
+func (w *Work) Await(l Lock) (stop func()) {
+	if w == nil {
+		return func() {}
+	}
+	one := &wait{l, time.Now()}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.waits = append(w.waits, one)
+	return func() {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.waits = slices.DeleteFunc(w.waits, func(other *wait) bool { return other == one })
+	}
+}
+
+// Hold records that w holds l, which it has taken without a wait. The result calls release, and
+// ends the record. w may be nil.
+func (w *Work) Hold(l Lock, release func()) func() {
+	if w == nil {
+		return release
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.held == nil {
+		w.held = map[Lock]int{}
+	}
+	w.held[l]++
+	return func() {
+		w.mu.Lock()
+		if w.held[l]--; w.held[l] <= 0 {
+			delete(w.held, l)
+		}
+		w.mu.Unlock()
+		release()
+	}
+}
+
+// Locks returns the locks that w holds, in any order, and those that it waits for.
+func (w *Work) Locks() (held, awaited []Lock) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for l := range w.held {
+		held = append(held, l)
+	}
+	for _, one := range w.waits {
+		awaited = append(awaited, one.lock)
+	}
+	return held, awaited
+}
