@@ -250,12 +250,16 @@ func (e *Engine) MemoryUsed() (used, limit int64) { return e.core.Memory.Used(),
 type Waits struct {
 	ForMemory, ForThread   int           // the statements that wait now
 	MemoryTime, ThreadTime time.Duration // the sums of all waits since Open
+
+	ForLock int // likewise
+	LockTime time.Duration
 }
 
 // Waits returns the current figures.
 func (e *Engine) Waits() Waits {
 	s := e.core.Runner.Scheduler.Stats()
-	return Waits{s.ForMemory, s.ForThread, s.Waited.Memory, s.Waited.Thread}
+	forLock, lockTime := e.core.Node.Activity().LockWaits()
+	return Waits{s.ForMemory, s.ForThread, s.Waited.Memory, s.Waited.Thread, forLock, lockTime}
 }
 
 // Expired returns how many rows retention has deleted since Open, how many versions of tables have

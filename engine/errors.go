@@ -3,6 +3,7 @@ package engine
 import (
 	"errors"
 
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -21,6 +22,7 @@ var (
 	ErrLocked      = cluster.ErrLocked      // another process has the directory open; see Options.ReadOnly
 	ErrReadOnly    = cluster.ErrReadOnly    // the engine was opened with Options.ReadOnly
 	ErrOutOfMemory = exec.ErrOutOfMemory    // a statement needs more memory than Options.Memory leaves
+	ErrLockTimeout = activity.ErrLockTimeout // the statement has waited for a lock as long as its lock_timeout
 	ErrKilled      = statement.ErrKilled    // KILL has ended the statement
 
 	ErrConflict       = cluster.ErrConflict       // another transaction interfered: roll back, and run this one again

@@ -183,7 +183,7 @@ type Progress struct {
 	Rows      int64         // read or scanned
 	TotalRows int64         // the rows to scan, 0 when not known
 	Elapsed   time.Duration // the time since the statement began
-	Waiting   string        // "memory" while it waits for that of other statements, and otherwise ""
+	Waiting   string        // "memory" or "lock" while it waits for that of others, and otherwise ""
 }
 
 // WithProgress returns a context whose statements report their progress to f, at most 10 times a

@@ -50,6 +50,15 @@ func OnClose(ctx context.Context, f func()) {
 	}
 }
 
+// Closer returns a function that closes the connection of a call.
+func Closer(ctx context.Context) func() {
+	if _, ok := peer.FromContext(ctx); !ok {
+		return func() {}
+	}
+	c := connectionOf(ctx)
+	return func() { c.Close() }
+}
+
 // callerAddr is the address of a caller, together with its connection. CallerOf and connectionOf
 // use it.
 type callerAddr struct {

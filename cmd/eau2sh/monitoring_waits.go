@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine"
 )
 
-// waitsCollector returns the metrics of the scheduler.
+// waitsCollector returns the metrics of waits.
 func waitsCollector(waits func() engine.Waits) prometheus.CollectorFunc {
 	labels := []string{"reason"}
 	now := prometheus.NewDesc("eau2_statements_waiting", "Statements that wait for others now.", labels, nil)
@@ -20,6 +20,7 @@ func waitsCollector(waits func() engine.Waits) prometheus.CollectorFunc {
 		}
 		w := waits()
 		add("memory", w.ForMemory, w.MemoryTime)
+		add("lock", w.ForLock, w.LockTime)
 		add("thread", w.ForThread, w.ThreadTime)
 	}
 }

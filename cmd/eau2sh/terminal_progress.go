@@ -74,7 +74,9 @@ func progressLine(at engine.Progress, width int) string {
 func progressParts(at engine.Progress) (parts []string) {
 	seconds, elapsed := at.Elapsed.Seconds(), roundDuration(at.Elapsed.Round(100*time.Millisecond))
 	rows := shortCount(float64(at.Rows)) + " rows"
-	if at.Waiting != "" {
+	if at.Waiting == "lock" {
+		return []string{"waiting for a lock", elapsed, "(see SHOW ALL QUERIES)"}
+	} else if at.Waiting != "" {
 		return []string{"waiting for " + at.Waiting, elapsed, "(see SHOW QUERIES)"}
 	}
 	done := -1.0 // the fraction of the work that is done, or -1 if it is not known

@@ -1,12 +1,14 @@
 package remote
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/column"
@@ -131,12 +133,12 @@ func (s *service) serveBackup(ctx context.Context, request []byte, send func(con
 	if err := c.NeedSuperuser(ctx, "BACKUP"); err != nil {
 		return err
 	}
-	ctx, done, err := s.Core.Begin(ctx)
+	ctx, done, err := c.BeginListed(ctx, "BACKUP")
 	if err != nil {
 		return err
 	}
 	defer done()
-	return send(cluster.Once(ctx), c)
+	return statement.Refine(ctx, send(cluster.Once(ctx), c))
 }
 
 // sendTable sends a table as it is stored, and releases it.
@@ -159,7 +161,8 @@ func (s *service) sendTable(ctx context.Context, t *cluster.Table, out *wire.Sen
 			}
 			held = need
 		}
-		return out.Block(b, nil)
+		defer activity.Of(ctx).AwaitClient()()
+		return cmp.Or(out.Block(b, nil), ctx.Err())
 	}
 	if t.View() != "" {
 		return nil

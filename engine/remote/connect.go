@@ -317,7 +317,7 @@ func (c *Client) newQuery(ctx context.Context, text string) (q query, err error)
 		Constraints: settings.Constraints, Digits: true}
 	q.session, q.Private = session, session.Private
 	q.SearchPath, q.ReadOnly = settings.SearchPath, statement.IsReadOnly(ctx)
-	q.History, q.Caps = settings.History, session.CapSettings()
+	q.History, q.Caps, q.LockTimeout = settings.History, session.CapSettings(), session.LockTimeout()
 	if strict := settings.Strict; strict || session.Changed("strict") {
 		q.Strict = &strict
 	}

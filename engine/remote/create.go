@@ -9,6 +9,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/column"
@@ -290,7 +291,9 @@ func (s *service) create(ctx context.Context, request []byte, in *wire.Receiver,
 // writeBlocks adds all rows that a client sends to a table.
 func (s *service) writeBlocks(ctx context.Context, w *load.Writer, in *wire.Receiver, types []column.Type) error {
 	for {
+		stop := activity.Of(ctx).AwaitClient()
 		m, err := in.Next()
+		stop()
 		if errors.Is(err, io.EOF) {
 			return nil
 		} else if err != nil {

@@ -3,6 +3,7 @@ package remote
 import (
 	"encoding/json"
 
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -21,6 +22,7 @@ func init() {
 		"ending":        ErrEnding,
 		"client file":   statement.ErrClientFile,
 		"tx done":       statement.ErrTxDone,
+		"lock timeout": activity.ErrLockTimeout,
 		"killed":        statement.ErrKilled,
 		"sor no rows":   sor.ErrNoRows,
 		"sor not sor":   sor.ErrNotSoR,

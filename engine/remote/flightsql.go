@@ -129,7 +129,7 @@ func info(d *flight.FlightDescriptor, ticket []byte, schema *arrow.Schema) *flig
 // schemaOf returns the columns of a statement, or nil if it returns no rows.
 func (f *flightSQL) schemaOf(ctx context.Context, text string, params []syntax.Arg) (*arrow.Schema, error) {
 	c := f.conn(ctx)
-	ctx, end, err := c.Admit(ctx, 0)
+	ctx, end, err := c.AdmitQuery(ctx, 0, func() string { return text })
 	if err != nil {
 		return nil, c.LogFailure(text, err)
 	}
@@ -188,7 +188,7 @@ func schemaResult(schema *arrow.Schema, err error) (*flight.SchemaResult, error)
 // or when ctx ends. It sets changed if the statement changes rows.
 func (f *flightSQL) run(ctx context.Context, text string, params []syntax.Arg, changed *int64) (*arrow.Schema, <-chan flight.StreamChunk, error) {
 	c := f.conn(ctx)
-	ctx, end, err := c.Admit(ctx, 0)
+	ctx, end, err := c.AdmitQuery(ctx, 0, func() string { return text })
 	if err != nil {
 		return nil, nil, c.LogFailure(text, err)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/flight"
 	"github.com/apache/arrow-go/v18/arrow/flight/flightsql"
 
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -35,7 +36,10 @@ func (f *flightSQL) DoPutCommandStatementIngest(ctx context.Context, in flightsq
 			Replace: o.GetIfExists() == flightsql.TableDefinitionOptionsTableExistsOptionReplace,
 			Open: func(ctx context.Context, _ sqltype.Schema) (func() (*vector.Batch, error), error) {
 				rows.Losses = loss.From(ctx)
-				return rows.Next, nil
+				return func() (*vector.Batch, error) {
+					defer activity.Of(ctx).AwaitClient()()
+					return rows.Next()
+				}, nil
 			},
 		}
 		types := map[int]sqltype.Type{}

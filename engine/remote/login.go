@@ -140,7 +140,7 @@ func (s *service) sessionOf(ctx context.Context, l *logins, id catalog.RoleID) (
 		_, err := s.ActiveUser(id)
 		return c, err
 	}
-	c := s.NewConn(wire.CallerOf(ctx).Addr)
+	c := s.NewConn(wire.CallerOf(ctx).Addr, wire.Closer(ctx))
 	if err := c.LogIn(ctx, id); err != nil {
 		return nil, err
 	}

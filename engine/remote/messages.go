@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -67,6 +68,7 @@ type query struct {
 	suffix      string // ends the name of the call; see Client.forward
 
 	Caps map[string]string `json:"caps,omitempty"` // see statement.Session.CapSettings
+	LockTimeout time.Duration `json:"lock_timeout,omitempty"` // the setting; older nodes ignore it
 
 	BackupRoles []byte `json:"backup_roles,omitempty"` // see backup.Index.Roles; older nodes ignore it
 

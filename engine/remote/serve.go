@@ -212,7 +212,7 @@ func (s *service) tokenConn(ctx context.Context) server.Conn {
 	state, caller := wire.Settings(ctx), wire.CallerOf(ctx)
 	stored, known := state.Load(connKey{})
 	if !known {
-		stored, known = state.LoadOrStore(connKey{}, s.NewConn(caller.Addr))
+		stored, known = state.LoadOrStore(connKey{}, s.NewConn(caller.Addr, wire.Closer(ctx)))
 	}
 	c := *stored.(*server.Conn)
 	if caller.Right >= wire.RightWrite {

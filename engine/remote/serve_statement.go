@@ -11,6 +11,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -56,7 +57,7 @@ func (q *query) configure(session *statement.Session) (err error) {
 		return err
 	}
 	session.Defaults.Constraints, session.Defaults.SearchPath = q.Constraints, q.SearchPath
-	session.Private, session.Defaults.Caps = q.Private, q.Caps
+	session.Private, session.Defaults.Caps, session.Defaults.LockTimeout = q.Private, q.Caps, q.LockTimeout
 	q.Dialect, session.Defaults.TimeZone, _ = strings.Cut(q.Dialect, zoneMark)
 	session.Defaults.Strict = *cmp.Or(q.Strict, &session.Defaults.Strict)
 	session.Principal.ReadOnly = session.Principal.ReadOnly || q.ReadOnly
@@ -85,7 +86,7 @@ func refusedText(request []byte) string {
 // query runs a statement and sends its rows.
 func (s *service) query(ctx context.Context, request []byte, out *wire.Sender) (err error) {
 	c := s.conn(ctx)
-	ctx, end, err := c.Admit(ctx, len(request))
+	ctx, end, err := c.AdmitQuery(ctx, len(request), func() string { return refusedText(request) })
 	if err != nil {
 		return c.LogFailure(refusedText(request), err)
 	}
@@ -271,16 +272,18 @@ func (s *service) file(ctx context.Context, in *wire.Receiver) io.Reader {
 		_, err := io.Copy(w, in.Reader())
 		return err
 	}, func(err error) { w.CloseWithError(err) })
-	return &counted{r: r, stats: s.Stats}
+	return &counted{r: r, stats: s.Stats, work: activity.Of(ctx)}
 }
 
-// counted counts the bytes of a file that a client sends.
+// counted counts the bytes of a file that a client sends, and records the waits for them.
 type counted struct {
 	r     io.Reader
 	stats *server.Stats
+	work *activity.Work
 }
 
 func (c *counted) Read(p []byte) (int, error) {
+	defer c.work.AwaitClient()()
 	n, err := c.r.Read(p)
 	c.stats.LoadBytes.Add(int64(n))
 	return n, err

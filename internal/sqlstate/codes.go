@@ -55,6 +55,7 @@ const (
 	InvalidSchemaName            = "3F000"
 	SerializationFailure         = "40001"
 	StatementCompletionUnknown   = "40003"
+	IdleInTransactionTimeout = "25P03"
 	DeadlockDetected             = "40P01"
 	SyntaxErrorOrAccessRule      = "42000"
 	InsufficientPrivilege        = "42501"

@@ -14,7 +14,7 @@ type Progress struct {
 	Rows      int64         // rows that have been read or scanned
 	TotalRows int64         // rows that will be scanned, 0 if unknown
 	Elapsed   time.Duration // time since the statement began
-	Waiting   string        `json:",omitempty"` // "memory" while it waits for that of other statements
+	Waiting   string        `json:",omitempty"` // "memory" or "lock" while it waits for that of others
 }
 
 type progressKey struct{}

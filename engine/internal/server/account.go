@@ -50,7 +50,6 @@ func (c *Conn) admitUser(ctx context.Context, requestBytes int) (context.Context
 	if !c.account.statements.take(ctx, cmp.Or(limits.Statements, math.MaxInt)) {
 		err := fmt.Errorf("%w: role %q may run %d at a time; try again later", ErrTooMany, user.Name, limits.Statements)
 		if !c.Tx.Open() {
-			c.server.Stats.Failed.Add(1)
 			return nil, nil, err
 		}
 		// The user's other statements may be waiting for its locks.

@@ -26,11 +26,12 @@ type Conn struct {
 
 // NewConn returns the session of a new connection from addr. It may not write until the protocol
 // has checked a token and set Principal, or has called LogIn. Call Close when it has ended.
-func (s *Server) NewConn(addr string) *Conn {
+// hangUp closes the connection, and may be nil.
+func (s *Server) NewConn(addr string, hangUp func()) *Conn {
 	c := &Conn{Session: *statement.NewSession(s.Core), server: s, all: &transactions{open: map[[sha256.Size]byte]*transaction{}}}
 	c.Defaults.Strict = s.Core.Session().Defaults.Strict
 	c.Defaults.History = s.Core.Session().Defaults.History
-	c.Client = &statement.Client{Addr: addr, Folders: s.Folders, NoTokens: s.NoTokens}
+	c.Client = &statement.Client{Addr: addr, HangUp: hangUp, Folders: s.Folders, NoTokens: s.NoTokens}
 	c.Memory, c.Prepared = s.Core.Memory.Part(s.ClientMemory), &s.prepared
 	return c
 }

@@ -38,6 +38,7 @@ type logLine struct {
 
 	MemoryWait float64 `json:"memory_wait,omitempty"` // seconds of Duration
 	ThreadWait float64 `json:"thread_wait,omitempty"`
+	LockWait float64 `json:"lock_wait,omitempty"`
 }
 
 // Lengths in bytes above which a line has only the beginning and the end.
@@ -130,6 +131,7 @@ func (c *Conn) beginLine(kind, text string, job *schedule.Job) (ended func(rows 
 	return func(rows int64, err error) {
 		_, waits := job.Waits()
 		line.Rows, line.MemoryWait, line.ThreadWait = rows, seconds(waits.Memory), seconds(waits.Thread)
+		line.LockWait = seconds(waits.Lock)
 		c.server.writeLine(line, begun, err)
 	}
 }

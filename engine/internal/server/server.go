@@ -47,6 +47,7 @@ type Server struct {
 
 	secret   string     // signs bearer tokens
 	accounts sync.Map   // the *account of each catalog.RoleID
+	operators slots // see AdmitQuery
 	logging  sync.Mutex // held while a line is written to QueryLog
 
 	mu           sync.Mutex
@@ -111,13 +112,32 @@ const requestCopies = 3
 // which has the memory budget of c. Its request takes some of that. Call end with the error of the
 // statement when it is over. Pass a refusal to LogFailure.
 func (c *Conn) Admit(ctx context.Context, requestBytes int) (_ context.Context, end func(error), err error) {
+	return c.AdmitQuery(ctx, requestBytes, nil)
+}
+
+// AdmitQuery is Admit for SQL. If a limit refuses it, text is called, unless it is nil: an operator
+// can always see and end the work of others.
+func (c *Conn) AdmitQuery(
+	ctx context.Context, requestBytes int, text func() string,
+) (admitted context.Context, end func(error), err error) {
 	if err := c.server.WaitReady(ctx); err != nil {
 		return nil, nil, err
 	}
 	if c.account != nil {
-		return c.admitUser(ctx, requestBytes)
+		admitted, end, err = c.admitUser(ctx, requestBytes)
+	} else {
+		admitted, end, err = c.admitAtNode(ctx, requestBytes)
 	}
-	return c.admitAtNode(ctx, requestBytes)
+	if err == nil || ClassOf(err) != Exhausted {
+		return admitted, end, err
+	}
+	if text != nil && c.IsOperator(ctx) && c.isForOperators(text()) {
+		if c.server.operators.take(ctx, maxOperatorStatements) {
+			return exec.WithMemory(ctx, c.Memory), func(error) { c.server.operators.release() }, nil
+		}
+	}
+	c.server.Stats.Failed.Add(1)
+	return nil, nil, err
 }
 
 // isFull reports whether the node runs too many statements for another of c. Where there are users,
@@ -140,12 +160,10 @@ func (c *Conn) admitAtNode(ctx context.Context, requestBytes int) (_ context.Con
 	}
 	// Those that run may wait for the locks of an open transaction, so that one must go on.
 	if c.isFull() && (!c.Tx.Open() || c.tx.running > 0) {
-		stats.Failed.Add(1)
 		return nil, nil, fmt.Errorf("%w: the node runs %d and may not run more; try again later", ErrTooMany, s.running)
 	}
 	held := requestCopies * int64(requestBytes)
 	if err := c.Memory.Grow(held, "the statement with its parameters"); err != nil {
-		stats.Failed.Add(1)
 		return nil, nil, err
 	}
 	if s.clients[addr]++; s.clients[addr] == 1 {

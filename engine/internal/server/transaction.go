@@ -10,11 +10,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/statement"
 )
 
-// Limits of the transactions of clients.
-const (
-	maxTransactions = 1000             // the limit on the open transactions of a node
-	IdleTime        = 60 * time.Second // a transaction that is idle for this long is rolled back
-)
+// maxTransactions is the limit on the open transactions of a node's clients.
+const maxTransactions = 1000
 
 var errLost = statement.MustRollBack("the transaction has ended: a node rolls it back when its connection is lost, "+
 	"and after 60 idle seconds", statement.ErrTxDone)
@@ -119,10 +116,11 @@ func (c *Conn) count(t *transaction, n int) {
 		t.idle.Stop()
 	}
 	t.idle, t.running = nil, t.running+n
+	t.Touch()
 	if t.running > 0 || c.all.open[t.key] != t {
 		return
 	}
-	if limit := t.IdleLimit(&c.Session, IdleTime); limit > 0 {
+	if limit := t.IdleLimit(&c.Session); limit > 0 {
 		t.idle = time.AfterFunc(limit, func() {
 			c.forget(t)
 			t.Abort(errLost)

@@ -20,6 +20,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pg/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/system/machine"
 	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/system/tempfile"
@@ -59,7 +60,6 @@ type Core struct {
 	unreported atomic.Pointer[[]string] // the warnings of Open, until a statement has shown them
 
 	local        *Session
-	transactions sync.Map // the keys are the *Transaction that have something to roll back
 	expiring     sync.Map // has each expiryJob that runs
 	connections  sync.Map // the keys are *Connection
 	temporary    sync.Map // the keys are the temporary schemas of the sessions that have not ended
@@ -72,8 +72,9 @@ type Core struct {
 	mu          sync.Mutex
 	closed      bool
 	stopped     error // refuses new statements
-	running     map[*running]bool
-	numbered    int            // statements that have got a number
+	running     int // statements
+	runningOnce int // those of them for which task.IsOnce holds
+	stallCheck *time.Timer // nil unless checkStalls is due
 	active      sync.WaitGroup // counts the running statements
 	cleanup     *time.Timer    // see scheduleCleanup
 	plans       planCache
@@ -100,7 +101,7 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Core{Node: node, Memory: memory, Logger: o.Logger, running: map[*running]bool{}}
+	c := &Core{Node: node, Memory: memory, Logger: o.Logger}
 	c.index = catalog.NewIndex(sql.RewriteNames)
 	if warnings := node.Warnings(); len(warnings) > 0 {
 		c.unreported.Store(&warnings)
@@ -132,7 +133,7 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	c.Runner.Serve()
 	c.loader.Serve()
 	c.Runner.Handle(kindEncode, c.serveEncode)
-	c.serveQueries()
+	c.serveActivity()
 	warn := func(ctx context.Context, text string) { Warn(ctx, text) }
 	c.Node.SetHooks(cluster.Hooks{Warn: warn, Retention: c.startRetention, Needs: c.objectsOf})
 	if !o.ReadOnly && (c.retaining() != nil || len(c.periods()) > 0) {
@@ -174,8 +175,10 @@ func (c *Core) Close() error {
 	if c.cleanup != nil {
 		c.cleanup.Stop()
 	}
-	for t := range c.transactions.Range {
-		t.(*Transaction).Abort(distribute.ErrClosed)
+	for _, w := range c.Node.Activity().All() {
+		if w.Kind == activity.Transaction {
+			w.Abort(distribute.ErrClosed)
+		}
 	}
 	for schema := range c.temporary.Range {
 		c.dropTemporary(schema.(string))
@@ -198,8 +201,13 @@ func (c *Core) Stop(err error) {
 	if c.stopped == nil {
 		c.stopped = err
 	}
-	for r := range c.running {
-		r.cancel(err)
+	if c.stallCheck != nil {
+		c.stallCheck.Stop()
+	}
+	for _, w := range c.Node.Activity().All() {
+		if isRegistered(w) {
+			w.Cancel(err)
+		}
 	}
 }
 

@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/pg/pgcatalog"
-	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/system/activity"
+	"github.com/eau2db/eau2/internal/system/schedule"
 )
 
 // Connection is that of a client of PostgreSQL's protocol, as pg_stat_activity shows it.
@@ -26,37 +27,103 @@ func (c *Core) AddConnection(conn *Connection) (remove func()) {
 }
 
 // activity returns the connections of this node. Untrusted SQL does not get their statements, nor
-// does a viewer those of other users.
+// does a viewer those of other users, or their addresses.
 func (c *Core) activity(ctx context.Context, viewer *Session) (all []pgcatalog.Activity) {
-	c.mu.Lock()
-	byClient := map[string]*running{}
-	for r := range c.running {
-		if r.text != "" {
-			byClient[r.client] = r
-		}
+	own, byProcess := c.ownActivity(), map[uint32][]activity.Entry{}
+	for _, e := range own.Entries {
+		byProcess[e.ProcessID] = append(byProcess[e.ProcessID], e)
 	}
-	c.mu.Unlock()
 	for key := range c.connections.Range {
 		conn := key.(*Connection)
-		s := conn.Session
-		a := pgcatalog.Activity{ProcessID: int64(s.Client.ProcessID), Addr: s.Client.Addr, Begun: conn.begun,
-			User: s.set.login["session_authorization"], Database: s.set.login["database"]}
-		a.TLS = s.Client.TLS
-		a.Application, _ = s.changed("application_name")
-		a.State = map[byte]string{'I': "idle", 'T': "idle in transaction", 'E': "idle in transaction (aborted)"}[s.Tx.Status()]
-		if r := byClient[a.Addr]; r != nil {
-			a.State, a.QueryBegun = "active", r.begun
-			if !IsReadOnly(ctx) {
-				a.Query = oneLine(objstore.Redact(r.text))
-			}
+		a := conn.activity()
+		for _, e := range byProcess[conn.Session.Client.ProcessID] {
+			addWork(&a, e, own.Waiting[e.Order])
 		}
-		if !viewer.seesWorkOf(ctx, s.Client.User) {
-			a.Query = "<insufficient privilege>"
+		if IsReadOnly(ctx) {
+			a.Query = ""
+		}
+		if !viewer.seesWorkOf(ctx, conn.Session.Client.User) {
+			a.Query, a.Addr = "<insufficient privilege>", ""
 		}
 		all = append(all, a)
 	}
 	slices.SortFunc(all, func(a, b pgcatalog.Activity) int { return cmp.Compare(a.ProcessID, b.ProcessID) })
 	return all
+}
+
+var idleStates = map[byte]string{'I': "idle", 'T': "idle in transaction", 'E': "idle in transaction (aborted)"}
+
+// activity returns the row of conn while it has no work.
+func (conn *Connection) activity() pgcatalog.Activity {
+	s := conn.Session
+	application, _ := s.changed("application_name")
+	return pgcatalog.Activity{
+		ProcessID: int64(s.Client.ProcessID), Addr: s.Client.Addr, TLS: s.Client.TLS, Begun: conn.begun,
+		User: s.set.login["session_authorization"], Database: s.set.login["database"], Application: application,
+		State: idleStates[s.Tx.Status()], WaitType: "Client", WaitEvent: "ClientRead",
+	}
+}
+
+// addWork adds some work to the row of its connection. Later work overrides earlier work.
+func addWork(a *pgcatalog.Activity, e activity.Entry, reason schedule.Reason) {
+	begun := time.Now().Add(-time.Duration(e.Seconds * float64(time.Second)))
+	if e.Kind == activity.Transaction {
+		a.TransactionBegun, a.Query = begun, e.Text
+	}
+	if e.Kind != activity.Statement {
+		return
+	}
+	a.State, a.QueryBegun, a.Query = "active", begun, e.Text
+	if a.TransactionBegun.IsZero() {
+		a.TransactionBegun = begun
+	}
+	switch {
+	case e.AwaitsLock():
+		a.WaitType, a.WaitEvent = "Lock", lockType(e.Awaits)
+	case reason != "":
+		a.WaitType, a.WaitEvent = "IPC", string(reason)
+	case !e.AwaitsClient:
+		a.WaitType, a.WaitEvent = "", ""
+	}
+}
+
+// lockType returns the locktype of pg_locks.
+func lockType(l activity.Lock) string {
+	if l.Kind == advisoryKind {
+		return advisoryKind
+	}
+	return "relation"
+}
+
+// locks returns those that are held or awaited on all nodes.
+func (c *Core) locks(ctx context.Context) (rows []pgcatalog.Lock) {
+	all := c.allActivity(ctx)
+	processOf := func(p activity.Place) int64 {
+		if all.members[p.Node].ID != c.Node.ID() {
+			return 0
+		}
+		return int64(all.at(p).ProcessID)
+	}
+	for at, e := range all.entries {
+		rowOf := func(l activity.Lock) pgcatalog.Lock {
+			return pgcatalog.Lock{
+				Type: lockType(l), Kind: l.Kind, Subject: l.Subject, Shared: l.Shared,
+				Owner: all.id(at.Node, cmp.Or(e.Transaction, e.Number)), ProcessID: processOf(at),
+			}
+		}
+		for _, l := range e.Holds {
+			rows = append(rows, rowOf(l))
+		}
+		if e.AwaitsLock() && e.Kind != activity.Transaction {
+			row := rowOf(e.Awaits)
+			row.WaitBegun = time.Now().Add(-time.Duration(e.Waited * float64(time.Second)))
+			for _, p := range all.blockers[at] {
+				row.Blockers = append(row.Blockers, processOf(p))
+			}
+			rows = append(rows, row)
+		}
+	}
+	return rows
 }
 
 // signal ends the statement of a connection of this node, or all of it. It reports whether there is

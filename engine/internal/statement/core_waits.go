@@ -6,50 +6,17 @@ import (
 	"sync"
 	"time"
 
-	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/internal/feature"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
-// waiting has what the jobs of a node wait for, by their Ticket.Order.
-type waiting = map[int64]schedule.Reason
-
-func (c *Core) waitingAt(ctx context.Context, m cluster.Member) (all waiting, err error) {
-	if m.ID == c.Node.ID() {
-		return c.Runner.Scheduler.Waiting(), nil
-	}
-	if cluster.AnyLacks([]cluster.Member{m}, feature.Tickets) {
-		return nil, nil
-	}
-	err = c.Node.Fetch(ctx, m, kindWaiting, nil, func(b []byte) error { return cluster.Decode(b, &all) })
-	return all, err
-}
-
-// describeWait returns what a statement waits for, or nil. waits has an element for each member.
-// Memory comes first, because those waits are longer.
-func describeWait(q query, coordinator cluster.Member, members []cluster.Member, waits []waiting) any {
-	for _, reason := range []schedule.Reason{schedule.ForMemory, schedule.ForThread} {
-		var found any
-		for i, m := range members {
-			switch {
-			case waits[i][q.Order] != reason:
-			case m.ID == coordinator.ID:
-				return string(reason)
-			case found == nil:
-				found = fmt.Sprintf("%s on %s", reason, m)
-			}
-		}
-		if found != nil {
-			return found
-		}
-	}
-	return nil
-}
-
 // waitsText returns the end of the summary of EXPLAIN ANALYZE.
 func waitsText(waits schedule.Waits) (text string) {
+	if waits.Lock > 0 {
+		text += fmt.Sprintf("; waited %.3f ms for locks", milliseconds(waits.Lock))
+	}
 	if waits.Memory > 0 {
 		text += fmt.Sprintf("; waited %.3f ms for memory", milliseconds(waits.Memory))
 	}
@@ -59,17 +26,22 @@ func waitsText(waits schedule.Waits) (text string) {
 	return text
 }
 
-// reportWaits adds to the progress of a statement whether it waits for memory. Meanwhile it repeats
-// the last report, since the statement makes none. It returns the context for the statement, and
-// what to call instead of end.
+// reportWaits adds to the progress of a statement whether it waits for a lock or for memory.
+// Meanwhile it repeats the last report, since the statement makes none. It returns the context for
+// the statement, and what to call instead of end.
 func reportWaits(ctx context.Context, kind string, end func()) (context.Context, func()) {
 	if !exec.WantsProgress(ctx) {
 		return ctx, end
 	}
 	report, job, start := exec.ProgressOf(ctx), schedule.JobOf(ctx), time.Now()
-	waitsForMemory := func() bool {
-		reason, _ := job.Waits()
-		return reason == schedule.ForMemory
+	work := activity.Of(ctx)
+	waitsFor := func() string {
+		if work.WaitsForLock() {
+			return forLock
+		} else if reason, _ := job.Waits(); reason == schedule.ForMemory {
+			return string(reason)
+		}
+		return ""
 	}
 	var mu sync.Mutex
 	last := exec.Progress{Statement: kind}
@@ -78,19 +50,18 @@ func reportWaits(ctx context.Context, kind string, end func()) (context.Context,
 		mu.Lock()
 		last = p
 		mu.Unlock()
-		if waitsForMemory() {
-			p.Waiting = string(schedule.ForMemory)
-		}
+		p.Waiting = waitsFor()
 		report(p)
 	})
 	stop := everyPause(cancel, func() {
-		if !waitsForMemory() {
+		waiting := waitsFor()
+		if waiting == "" {
 			return
 		}
 		mu.Lock()
 		p := last
 		mu.Unlock()
-		p.Waiting, p.Elapsed = string(schedule.ForMemory), time.Since(start)
+		p.Waiting, p.Elapsed = waiting, time.Since(start)
 		report(p)
 	})
 	return ctx, sync.OnceFunc(func() {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/pg/pgcatalog"
@@ -61,6 +62,7 @@ func (pl *planner) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 		LastValue:       pl.lastValue,
 		Locks:           sessionLocks{ctx, pl.session, pl.lockScope(), pl.mode},
 		Activity:        func() []pgcatalog.Activity { return pl.core.activity(ctx, pl.session) },
+		AllLocks: sync.OnceValue(func() []pgcatalog.Lock { return pl.core.locks(ctx) }),
 		Signal: func(pid int64, terminate bool) (bool, error) {
 			if !pl.mode.hasEffects() {
 				return false, nil

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/sor"
@@ -53,6 +54,7 @@ type Result struct {
 	err      error
 	returned int64        // rows
 	memory   *exec.Memory // the budget of the query; may be nil
+	work *activity.Work // of the statement; may be nil
 	losses   *loss.Tally  // become Warnings when the rows end; may be nil
 }
 
@@ -70,7 +72,9 @@ func (r *Result) Next() *vector.Batch {
 	if r.Batches == nil || r.err != nil {
 		return nil
 	}
+	r.work.AwaitFetch(false)
 	b, err := r.Batches.Next()
+	r.work.AwaitFetch(true)
 	if err == nil {
 		r.returned += int64(b.Len())
 		return b
@@ -252,7 +256,8 @@ func Refine(ctx context.Context, err error) error {
 	if err == nil || errors.Is(err, cluster.ErrUnknownOutcome) { // other errors say that nothing has changed
 		return asError(err)
 	}
-	if cause := context.Cause(ctx); cause != nil && errors.Is(err, context.Canceled) || cause == ErrKilled {
+	cause := context.Cause(ctx)
+	if isKill := cause == ErrKilled || cause == errStalled; isKill || cause != nil && errors.Is(err, context.Canceled) {
 		err = cause
 	}
 	if errors.Is(err, context.DeadlineExceeded) {

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/names"
 	"github.com/eau2db/eau2/internal/types/calendar"
@@ -60,14 +61,9 @@ func (c *Core) expire() {
 	defer end()
 	c.mu.Lock()
 	defer c.retention.Reset(retentionPeriod) // Close waits for end before it stops the timer
-	for r := range c.running {
-		if task.IsOnce(r.ctx) {
-			c.mu.Unlock()
-			return
-		}
-	}
+	endsSoon := c.runningOnce > 0
 	c.mu.Unlock()
-	if c.Node.LogStatus().Role != cluster.RoleLeader {
+	if endsSoon || c.Node.LogStatus().Role != cluster.RoleLeader {
 		return
 	}
 	histories, tables := c.periods(), c.retaining()
@@ -98,7 +94,8 @@ const expiryPatience = time.Second
 
 // startExpiry starts a job, unless it still runs from an earlier round. Close waits for it.
 func (c *Core) startExpiry(job expiryJob, now time.Time) {
-	ctx, end, err := c.Begin(context.Background())
+	info := activity.Info{Kind: activity.Retention, Text: "table " + job.table}
+	ctx, end, err := c.begin(context.Background(), info, nil)
 	if err != nil {
 		return
 	}

@@ -115,6 +115,11 @@ func (s *Session) seesWorkOf(ctx context.Context, user catalog.RoleID) bool {
 	return seesAll || roles.HasRightsOf(current, cmp.Or(user, catalog.Superuser))
 }
 
+// IsOperator reports whether s may see or end the work of other users.
+func (s *Session) IsOperator(ctx context.Context) bool {
+	return s.seesWorkOf(ctx, catalog.Superuser) || s.core.Roles(ctx).HasRightsOf(s.CurrentRole(ctx), catalog.SignalBackend)
+}
+
 // checkEndsWorkOf returns an error unless s may end the statements of a Client.User.
 func (s *Session) checkEndsWorkOf(ctx context.Context, user catalog.RoleID) error {
 	roles, user := s.core.Roles(ctx), cmp.Or(user, catalog.Superuser)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -35,6 +36,7 @@ type Settings struct {
 	History    string // likewise
 
 	Identity Identity          // only of Session.Defaults; see Session.Identity
+	LockTimeout time.Duration // likewise; see Session.LockTimeout
 	Caps     map[string]string // likewise; see Session.CapSettings
 }
 

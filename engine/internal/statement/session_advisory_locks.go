@@ -7,12 +7,16 @@ import (
 	"sync"
 	"time"
 
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/tables/access"
 )
 
 // maxAdvisoryLocks limits those of all sessions together.
 const maxAdvisoryLocks = 10_000
+
+// advisoryKind is their activity.Lock.Kind.
+const advisoryKind = "advisory"
 
 // advisoryLocks are the locks that the sessions of a node take by name. They protect nothing but
 // what their users agree on, such as the migrations of a schema. The locks of the cluster's leader
@@ -28,6 +32,9 @@ type advisoryLock struct {
 	count   int                // how often the session holds it
 	scope   *lockScope         // the transaction that holds it, or nil
 	waiters []*advisoryRequest // in the order of their arrival
+
+	// These take the holders off the registry of work.
+	unlistSession, unlistScope func()
 }
 
 // advisoryRequest asks for a lock.
@@ -86,11 +93,30 @@ func (l *advisoryLock) grant(r *advisoryRequest) {
 		l.owner = r.session.set
 	}
 	if !r.forTransaction {
-		l.count++
+		if l.count++; l.count == 1 {
+			l.unlistSession = r.session.listHolder(r.described())
+		}
 	} else if l.scope == nil {
+		l.unlistScope = activity.Of(r.ctx).Hold(r.described(), func() {})
 		l.scope, r.scope.keys = r.scope, append(r.scope.keys, r.key)
 		r.scope.acquired.Store(true)
 	}
+}
+
+// described returns the lock of r for the registry of work.
+func (r *advisoryRequest) described() activity.Lock {
+	return activity.Lock{Kind: advisoryKind, Subject: r.key, Node: r.session.core.Node.ID()}
+}
+
+// listHolder lists s as the holder of an advisory lock, until unlist is called. A KILL closes its
+// connection, because the client would otherwise go on without the lock.
+func (s *Session) listHolder(l activity.Lock) (unlist func()) {
+	info := activity.Info{Kind: activity.Session, Client: s.Client.described()}
+	if hangUp := info.Client.HangUp; hangUp != nil {
+		info.Abort = func(error) { hangUp() }
+	}
+	_, work := s.core.Node.Activity().Begin(context.Background(), info)
+	return work.Hold(l, work.End)
 }
 
 // wake passes a lock that has lost a holder to its first waiter, so that no later request can
@@ -137,8 +163,9 @@ func (s *Session) ReleaseAdvisoryLocks() {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	for key, l := range all.held {
-		if l.owner == s.set {
+		if l.owner == s.set && l.count > 0 {
 			l.count = 0
+			l.unlistSession()
 			all.wake(key)
 		}
 	}
@@ -165,7 +192,12 @@ func (s sessionLocks) Lock(key string, wait, forTransaction bool) (bool, error) 
 	}
 	s.scope.setAwaited(key)
 	defer s.scope.setAwaited("")
+	defer activity.Of(s.ctx).Await(r.described())()
 	began, check := time.Now(), time.Tick(deadlockCheckInterval)
+	var timeout <-chan time.Time
+	if limit := s.session.LockTimeout(); limit > 0 {
+		timeout = time.After(limit)
+	}
 	for {
 		select {
 		case err := <-r.answer:
@@ -175,6 +207,8 @@ func (s sessionLocks) Lock(key string, wait, forTransaction bool) (bool, error) 
 				all.refuse(r, sqlstate.Errorf(sqlstate.DeadlockDetected,
 					"possible deadlock: the holder of advisory lock %s may be waiting for this transaction", key))
 			}
+		case <-timeout:
+			all.refuse(r, activity.ErrLockTimeout)
 		case <-s.ctx.Done():
 			all.refuse(r, context.Cause(s.ctx))
 		}
@@ -191,6 +225,7 @@ func (s sessionLocks) Unlock(key string) bool {
 		return false
 	}
 	if l.count--; l.count == 0 {
+		l.unlistSession()
 		all.wake(key)
 	}
 	return true

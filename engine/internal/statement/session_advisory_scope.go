@@ -91,6 +91,7 @@ func (s *lockScope) keepFirst(n int) {
 	defer s.all.mu.Unlock()
 	for _, key := range s.keys[n:] {
 		s.all.held[key].scope = nil
+		s.all.held[key].unlistScope()
 		s.all.wake(key)
 	}
 	s.keys = s.keys[:n]

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -18,6 +19,7 @@ type Client struct {
 	Addr      string
 	NodeAddr  string        // the value of inet_server_addr()
 	ProcessID uint32        // the value of pg_backend_pid()
+	HangUp func() // closes the connection; may be nil
 	TLS       bool          // pg_stat_ssl shows this
 	Folders   input.Folders // the folders of the node, from which a statement may read if it says so
 	Upload    *Upload       // nil if the client has not sent a file
@@ -33,6 +35,33 @@ type Client struct {
 
 	User     catalog.RoleID // who has logged in; 0 for a token
 	NoTokens bool           // the node lets anybody in
+}
+
+// described returns c for the registry of work. c is nil for this process.
+func (c *Client) described() activity.Client {
+	if c == nil {
+		return activity.Client{Addr: "local"}
+	}
+	return activity.Client{Addr: c.Addr, User: int64(c.User), ProcessID: c.ProcessID, HangUp: c.HangUp}
+}
+
+// sink returns c.Copy for the statement of ctx.
+func (c *Client) sink(ctx context.Context) FileSink {
+	if c.Copy == nil {
+		return nil
+	}
+	return clientSink{c.Copy, activity.Of(ctx)}
+}
+
+// clientSink is a FileSink that records its waits for the client.
+type clientSink struct {
+	FileSink
+	work *activity.Work
+}
+
+func (s clientSink) Append(b []byte) error {
+	defer s.work.AwaitClient()()
+	return s.FileSink.Append(b)
 }
 
 // Upload is the file that a client sends with a LOAD.

@@ -154,6 +154,9 @@ func (s *Session) timeout(name string, first time.Duration) time.Duration {
 	return first
 }
 
+// LockTimeout returns how long a statement of s may wait for each lock, or 0 for ever.
+func (s *Session) LockTimeout() time.Duration { return s.timeout("lock_timeout", s.Defaults.LockTimeout) }
+
 // Login makes s the session of a client of PostgreSQL's protocol, before its first statement.
 // params are those of its startup message, with user, database and options. RESET goes back to
 // them.

@@ -19,6 +19,7 @@ import (
 	"github.com/eau2db/eau2/internal/files/destination"
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/access"
 	"github.com/eau2db/eau2/internal/tables/names"
@@ -35,7 +36,7 @@ func (s *Session) Run(ctx context.Context, st syntax.Statement, text string, arg
 
 func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, text string, args []syntax.Arg) (result *Result, err error) {
 	defer func() { session.Tx.watch(result, err) }()
-	ctx, end, err := c.begin(session.withCaps(ctx), text, session.Client)
+	ctx, end, err := session.BeginListed(session.withCaps(ctx), text)
 	if err != nil {
 		return nil, err
 	}
@@ -89,6 +90,10 @@ func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, t
 	result.Typing = settings.Typing
 	result.SetDialect(settings.Dialect)
 	result.warnOf(&warned.losses)
+	if result.Batches != nil {
+		result.work = activity.Of(ctx)
+		result.work.AwaitFetch(true)
+	}
 	return result, nil
 }
 
@@ -171,7 +176,7 @@ func (s *statement) run(st syntax.Statement) (*Result, error) {
 	_, exports := st.(*syntax.Copy)
 	s.planner.tables.copies = exports || st.Properties().Access == syntax.Writes
 	if c, ok := st.(*syntax.Copy); ok && s.session.Client != nil {
-		return s.copyRows(c, s.session.Client.Copy, s.end)
+		return s.copyRows(c, s.session.Client.sink(s.ctx), s.end)
 	}
 	if s.session.Client == nil {
 		st = syntax.WithHome(st)
@@ -320,7 +325,7 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 	case *syntax.ShowChunks:
 		return s.showChunks(st)
 	case *syntax.ShowQueries:
-		return s.showQueries()
+		return s.showQueries(st)
 	case *syntax.Kill:
 		return s.killQuery(st)
 	case *syntax.LeaveCluster:

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
@@ -35,7 +36,7 @@ type Transaction struct {
 	open       atomic.Bool
 	begun      atomic.Int64 // see Number
 	failed     error        // all further statements return this error
-	core       *Core
+	work atomic.Pointer[activity.Work] // nil whenever tx is
 	tx         *cluster.Tx // nil if it has failed or is not open
 	readOnly   bool
 	savepoints []savepoint
@@ -81,6 +82,46 @@ func (t *Transaction) Abort(err error) {
 	}
 }
 
+// list adds t to the registry of work, until it ends.
+func (t *Transaction) list(s *Session) {
+	number := t.Number()
+	info := activity.Info{Kind: activity.Transaction, Client: s.Client.described()}
+	info.Abort = func(cause error) {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		if t.tx != nil && t.Number() == number {
+			t.rollBack(errEndedBy(cause))
+		}
+	}
+	_, work := s.core.Node.Activity().Begin(context.Background(), info)
+	t.work.Store(work)
+}
+
+// errEndedBy returns the error of the statements that follow the end of their transaction.
+func errEndedBy(cause error) error {
+	switch cause {
+	case ErrKilled:
+		return MustRollBack("a KILL has ended the transaction", ErrTxDone)
+	case errStalled:
+		return MustRollBack("the transaction has ended: "+cause.Error(), ErrTxDone)
+	}
+	return cause
+}
+
+// rollBackIfKilled does at once what the Abort of a KILL will do. t.mu must be held.
+func (t *Transaction) rollBackIfKilled() {
+	if cause := t.work.Load().Cause(); cause != nil {
+		t.rollBack(errEndedBy(cause))
+	}
+}
+
+// Touch records that the client of t has not stalled. t may be nil.
+func (t *Transaction) Touch() {
+	if t != nil {
+		t.work.Load().Touch()
+	}
+}
+
 // abortAfter aborts the open transaction if it has not ended within a time.
 func (t *Transaction) abortAfter(limit time.Duration, err error) {
 	number := t.Number()
@@ -98,7 +139,7 @@ func (t *Transaction) rollBack(next error) {
 	if t.tx != nil {
 		t.tx.Rollback()
 		t.advisory.Swap(nil).end()
-		t.core.transactions.Delete(t)
+		t.work.Swap(nil).End()
 	}
 	t.tx, t.savepoints, t.failed = nil, nil, next
 	t.pending, t.sequences, t.dropped = pendingKeys{}, nil, nil
@@ -147,6 +188,7 @@ func (t *Transaction) do(ctx context.Context, writes bool, f func(context.Contex
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	defer t.freeIfAborted()
+	t.rollBackIfKilled()
 	switch {
 	case t.aborted.Load():
 		return errAborted
@@ -197,6 +239,9 @@ func (s *statement) runInSession(st syntax.Statement) (r *Result, err error) {
 	p := st.Properties()
 	err = t.do(s.ctx, p.Access == syntax.Writes, func(ctx context.Context) error {
 		tx := cluster.TxOf(ctx)
+		if t != nil {
+			activity.Of(ctx).Join(t.work.Load(), p.Kind)
+		}
 		if p.Access == syntax.Writes && s.session.readsOnly() {
 			return &syntax.Error{Pos: -1, Code: sqlstate.ReadOnlyTransaction,
 				Msg: p.Kind + " is not allowed in a READ ONLY transaction"}
@@ -245,6 +290,8 @@ func (s *statement) control(st *syntax.Transaction) (*Result, error) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.rollBackIfKilled()
+	activity.Of(s.ctx).Join(t.work.Load(), st.Op)
 	switch open := t.Open(); {
 	case t.aborted.Load() && st.Op == syntax.Commit && s.session.set.login != nil:
 		// The client's driver looks at the tag.
@@ -269,10 +316,11 @@ func (s *statement) control(st *syntax.Transaction) (*Result, error) {
 	}
 	switch st.Op {
 	case syntax.Begin:
-		t.core, t.tx, t.readOnly = s.core, s.core.Node.Begin(), *cmp.Or(st.ReadOnly, new(s.session.readsOnly()))
+		t.tx, t.readOnly = s.core.Node.Begin(), *cmp.Or(st.ReadOnly, new(s.session.readsOnly()))
 		t.advisory.Store(&lockScope{all: &s.core.advisory})
 		t.begin(s.session, st)
-		s.core.transactions.Store(t, nil)
+		t.list(s.session)
+		activity.Of(s.ctx).Join(t.work.Load(), st.Op)
 		return done("transaction begun"), nil
 	case syntax.SetTransaction:
 		if st.ReadOnly != nil && t.readOnly && !*st.ReadOnly {

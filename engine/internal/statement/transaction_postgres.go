@@ -101,13 +101,14 @@ func (t *Transaction) refresh() error {
 }
 
 // IdleLimit returns how long t may wait for the next statement of s, or 0 for ever. Unless s has a
-// setting, that is usual, but for a transaction of the dialect postgres that holds nothing.
-func (t *Transaction) IdleLimit(s *Session, usual time.Duration) time.Duration {
+// setting, that is IdleTime, but for a transaction of the dialect postgres that holds nothing.
+func (t *Transaction) IdleLimit(s *Session) time.Duration {
+	usual := IdleTime
 	if t.followsPostgres() && t.mu.TryLock() {
 		if t.tx == nil || !t.tx.Holds() {
 			usual = 0
 		}
 		t.mu.Unlock()
 	}
-	return s.timeout("idle_in_transaction_session_timeout", usual)
+	return s.timeout(idleTimeout, usual)
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/eval"
@@ -182,7 +183,9 @@ func (st *Repeated) each(s *statement, f func(*syntax.Change) error) error {
 		}
 		release()
 		if err == nil {
+			stop := activity.Of(s.ctx).AwaitClient()
 			s.args, err = st.Next()
+			stop()
 		} else if e := (*syntax.Error)(nil); errors.As(err, &e) {
 			e.Msg += fmt.Sprintf(" (row %d of the parameters)", row)
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/system/schedule"
 )
 
 // Lock names a lock in the words that users see.
@@ -21,6 +22,11 @@ type Lock struct {
 func (l Lock) Excludes(other Lock) bool {
 	same := l.Kind == other.Kind && l.Subject == other.Subject && l.Node == other.Node
 	return same && !(l.Shared && other.Shared)
+}
+
+func (l Lock) exclusive() Lock {
+	l.Shared = false
+	return l
 }
 
 // ErrLockTimeout is the error of work that has waited for a lock as long as its lock_timeout.
@@ -75,32 +81,73 @@ func WithTimeout(least time.Duration, take Take) Take {
 
 // wait is a wait for a lock.
 type wait struct {
-	lock  Lock
-	since time.Time
+	lock    Lock
+	since   time.Time
+	counted time.Duration // the part that is in the sums of waits
 }
 
-// Await records that w waits for l, until stop is called. w may be nil.
+// minWait is how long a request for a lock may take before it counts as a wait. Even a free lock
+// costs a round trip to its manager.
+const minWait = 10 * time.Millisecond
+
+// Await records that w waits for l, until stop is called.
 func (w *Work) Await(l Lock) (stop func()) {
 	if w == nil {
 		return func() {}
 	}
-	one := &wait{l, time.Now()}
+	one := &wait{lock: l, since: time.Now()}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.waits = append(w.waits, one)
 	return func() {
+		w.countWaits()
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		w.waits = slices.DeleteFunc(w.waits, func(other *wait) bool { return other == one })
 	}
 }
 
-// Hold records that w holds l, which it has taken without a wait. The result calls release, and
-// ends the record. w may be nil.
+// countWaits brings the sums of waits up to date: that of the registry, and that of the job.
+func (w *Work) countWaits() {
+	var added time.Duration
+	w.mu.Lock()
+	for _, one := range w.waits {
+		if all := time.Since(one.since); all >= minWait {
+			added += all - one.counted
+			one.counted = all
+		}
+	}
+	w.mu.Unlock()
+	if added > 0 {
+		w.registry.waited.Add(int64(added))
+		w.job.AddWaits(schedule.Waits{Lock: added})
+	}
+}
+
+// longestWait returns nil unless w waits for a lock. w.mu must be held.
+func (w *Work) longestWait(now time.Time) *wait {
+	if len(w.waits) == 0 || now.Sub(w.waits[0].since) < minWait {
+		return nil
+	}
+	return w.waits[0]
+}
+
+// WaitsForLock reports whether w does so now.
+func (w *Work) WaitsForLock() bool {
+	if w == nil {
+		return false
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.longestWait(time.Now()) != nil
+}
+
+// Hold records that w, or its transaction, holds l. The result calls release, and ends the record.
 func (w *Work) Hold(l Lock, release func()) func() {
 	if w == nil {
 		return release
 	}
+	w = w.owner()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.held == nil {

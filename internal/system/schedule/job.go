@@ -41,7 +41,7 @@ type Job struct {
 	reason Reason
 	since  time.Duration // when waits was brought up to date
 	waits  Waits
-	remote Waits // see AddWaits
+	added  Waits // see AddWaits
 }
 
 type jobKey struct{}
@@ -116,8 +116,11 @@ const (
 	ForMemory Reason = "memory"
 )
 
-// Waits is how long a job has waited for each reason.
-type Waits struct{ Thread, Memory time.Duration }
+// Waits is how long a job has waited for each reason, and for locks.
+type Waits struct {
+	Thread, Memory time.Duration
+	Lock           time.Duration `json:",omitzero"` // only AddWaits counts this
+}
 
 func (w *Waits) add(reason Reason, d time.Duration) {
 	switch reason {
@@ -130,17 +133,21 @@ func (w *Waits) add(reason Reason, d time.Duration) {
 
 // Since returns what was added to earlier.
 func (w Waits) Since(earlier Waits) Waits {
-	return Waits{w.Thread - earlier.Thread, w.Memory - earlier.Memory}
+	return Waits{w.Thread - earlier.Thread, w.Memory - earlier.Memory, w.Lock - earlier.Lock}
 }
 
-// AddWaits counts what j has waited on other nodes.
+func (w Waits) plus(other Waits) Waits {
+	return Waits{w.Thread + other.Thread, w.Memory + other.Memory, w.Lock + other.Lock}
+}
+
+// AddWaits counts what j has waited on other nodes, or for locks.
 func (j *Job) AddWaits(w Waits) {
 	if j == nil || w == (Waits{}) {
 		return
 	}
 	j.scheduler.mu.Lock()
 	defer j.scheduler.mu.Unlock()
-	j.remote = Waits{j.remote.Thread + w.Thread, j.remote.Memory + w.Memory}
+	j.added = j.added.plus(w)
 }
 
 // Waits returns what j waits for on this node now, and how long it has waited so far.
@@ -151,7 +158,7 @@ func (j *Job) Waits() (Reason, Waits) {
 	j.scheduler.mu.Lock()
 	defer j.scheduler.mu.Unlock()
 	j.updateWaits(j.scheduler.now())
-	return j.reason, Waits{j.waits.Thread + j.remote.Thread, j.waits.Memory + j.remote.Memory}
+	return j.reason, j.waits.plus(j.added)
 }
 
 // updateWaits must follow each change of what j waits for.

@@ -185,6 +185,17 @@ func (s *Scheduler) Waiting() map[int64]Reason {
 	return reasons
 }
 
+// Using returns the bytes of memory that the jobs use, by their Ticket.Order.
+func (s *Scheduler) Using() map[int64]int64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	bytes := map[int64]int64{}
+	for _, j := range s.memory.jobs {
+		bytes[j.ticket.Order] += j.used.Load()
+	}
+	return bytes
+}
+
 // alarm calls ring after a delay. Both ring and the caller of set hold mu.
 type alarm struct {
 	mu    *sync.Mutex

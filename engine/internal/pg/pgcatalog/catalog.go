@@ -55,6 +55,8 @@ type Source struct {
 	// whether there is one with that id.
 	Activity func() []Activity
 	Signal   func(pid int64, terminate bool) (bool, error)
+	// AllLocks returns those that are held or awaited on all nodes.
+	AllLocks func() []Lock
 	Locks    AdvisoryLocks
 }
 

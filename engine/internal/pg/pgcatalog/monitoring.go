@@ -50,8 +50,8 @@ var monitoringLayouts = []layout{
 
 	{"pg_available_extension_versions", 12085, noRows, `name version installed? superuser? trusted? relocatable?
 		schema requires[ comment`},
-	{"pg_locks", 12073, noRows, `locktype database# relation# page# tuple# virtualxid transactionid# classid# objid#
-		objsubid# virtualtransaction pid# mode granted? fastpath? waitstart@`},
+	{"pg_locks", 12073, lockRows, `locktype database#5 relation~ page~ tuple~ virtualxid transactionid~ classid~ objid~
+		objsubid~ virtualtransaction pid~ mode granted? fastpath? waitstart@`},
 	{"pg_prepared_xacts", 12090, noRows, "transaction# gid prepared@ owner database"},
 	{"pg_publication_tables", 12068, noRows, "pubname schemaname tablename attnames[ rowfilter"},
 	{"pg_replication_slots", 12257, noRows, `slot_name plugin slot_type datoid# database temporary? active?
@@ -98,8 +98,8 @@ var monitoringRoutines = []routine{
 		0, 0, column.Int, func(*Catalog, arguments) any { return time.Now().Unix() }},
 	{"pg_is_wal_replay_paused", "()", "always false",
 		0, 0, column.Bool, always(false)},
-	{"pg_blocking_pids", "(pid)", "always an empty list",
-		1, 1, column.String, always([]int{})},
+	{"pg_blocking_pids", "(pid)", "the connections that hold the lock for which one waits; 0 stands for other work",
+		1, 1, column.String, (*Catalog).blockingPIDs},
 	{"pg_indexam_has_property", "(oid, property)", "whether the access method is btree",
 		2, 2, column.Bool, func(_ *Catalog, a arguments) any { return number(a[0]) == btreeOID }},
 	{"pg_get_function_sqlbody", "(oid)", "always NULL",

@@ -183,25 +183,3 @@ func (r *relation) comment(column int64) any {
 	}
 	return choose[any](text == "", nil, text)
 }
-
-// Activity is a row of pg_stat_activity.
-type Activity struct {
-	ProcessID                                       int64
-	Addr, User, Database, Application, State, Query string
-	Begun, QueryBegun                               time.Time // the latter is zero unless a statement runs
-	TLS                                             bool
-}
-
-func (a Activity) row() row {
-	host, port, _ := net.SplitHostPort(a.Addr)
-	r := record{"pid": a.ProcessID, "usename": a.User, "datname": a.Database, "application_name": a.Application,
-		"state": a.State, "query": a.Query, "client_addr": host,
-		"backend_type": "client backend", "ssl": a.TLS}
-	r["client_port"], _ = strconv.Atoi(port)
-	for column, t := range map[string]time.Time{"backend_start": a.Begun, "query_start": a.QueryBegun} {
-		if !t.IsZero() {
-			r[column] = t.UTC().Format("2006-01-02 15:04:05.999999")
-		}
-	}
-	return r
-}

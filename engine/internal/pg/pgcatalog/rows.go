@@ -34,6 +34,7 @@ const (
 	procRows
 	zoneRows
 	activityRows
+	lockRows
 	roleRows
 	userRows   // the roles with LOGIN
 	groupRows  // the others
@@ -98,6 +99,8 @@ func (c *Catalog) rows(kind rowKind, only []*relation) (rows []row) {
 		for _, a := range c.Activity() {
 			rows = append(rows, a.row())
 		}
+	case lockRows:
+		rows = c.lockRows()
 	case usedColumnRows:
 		for _, r := range c.list() {
 			rows = r.appendColumnUsage(rows, true)

@@ -56,7 +56,8 @@ func (p place) tail(text string) place {
 
 func newConn(s *Server, raw net.Conn) *conn {
 	c := &conn{
-		stream: stream{net: raw, limit: maxLoginMessage, watched: make(chan struct{}, 1)}, Conn: s.Server.NewConn(raw.RemoteAddr().String()),
+		stream: stream{net: raw, limit: maxLoginMessage, watched: make(chan struct{}, 1)},
+		Conn: s.Server.NewConn(raw.RemoteAddr().String(), func() { raw.Close() }),
 		server: s, raw: raw, reported: map[string]string{}, statements: map[string]*prepared{}, portals: map[string]*portal{},
 	}
 	c.ctx, c.end = context.WithCancelCause(s.ctx)
@@ -70,7 +71,8 @@ func (c *conn) serve() error {
 	if err := c.login(); err != nil {
 		return err
 	}
-	defer c.server.Server.Core.AddConnection(&statement.Connection{Session: &c.Session, Cancel: c.cancelStatement, Terminate: c.terminate})()
+	listed := &statement.Connection{Session: &c.Session, Cancel: c.cancelStatement, Terminate: c.terminate}
+	defer c.server.Server.Core.AddConnection(listed)()
 	c.limit, c.in = maxMessage, bufio.NewReaderSize(c.in, bufferBytes/4)
 	c.watcher, c.watching = time.AfterFunc(watchAfter, c.watch), true
 	for c.ready(); c.ctx.Err() == nil; {
@@ -185,7 +187,7 @@ func (c *conn) admit(bytes int, f func(context.Context) error) (err error) {
 	ctx, cancel := context.WithCancelCause(c.ctx)
 	defer cancel(nil)
 	c.cancel.Store(&cancel)
-	ctx, end, err := c.Admit(ctx, bytes)
+	ctx, end, err := c.AdmitQuery(ctx, bytes, func() string { return c.at.Text })
 	err = c.LogFailure(c.at.Text, err)
 	if sqlstate.Of(err) == sqlstate.InvalidAuthorization {
 		c.end(err)

@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
@@ -105,6 +106,7 @@ func (c *conn) copyIn(ctx context.Context, p *portal, st *syntax.CopyStream, las
 
 // copyData returns the body of the next CopyData, or io.EOF for CopyDone.
 func (c *conn) copyData(ctx context.Context) ([]byte, error) {
+	defer activity.Of(ctx).AwaitClient()()
 	for {
 		c.await(ctx)
 		if ctx.Err() != nil {

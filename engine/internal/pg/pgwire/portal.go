@@ -262,6 +262,7 @@ func (c *conn) sendRows(p *portal, encoder *pgtype.Encoder, rows *vector.Batch, 
 	c.out = out
 	if err == nil && len(c.out) >= bufferBytes {
 		err = c.flush()
+		c.Tx.Touch()
 	}
 	return next, err
 }

@@ -398,6 +398,8 @@ func (p *parser) show() (Statement, error) {
 		return p.finish(&ShowNodes{}, showUsage)
 	case p.accept("queries", "processlist"):
 		return p.finish(&ShowQueries{}, showUsage)
+	case p.acceptWords("all", "queries"):
+		return p.finish(&ShowQueries{All: true}, showUsage)
 	case p.accept("backups"):
 		return p.showBackups()
 	case p.i+1 < p.end && p.acceptWords("backup"):

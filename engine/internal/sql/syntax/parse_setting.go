@@ -91,7 +91,7 @@ var Settings = []Setting{
 	{"lc_ctype", "C.UTF-8", false, readOnly, ""},
 	{"lc_messages", "C", false, anyText, ""},
 	{"lc_monetary", "C", false, anyText, ""},
-	{"lock_timeout", "0", false, ignored, "0ms|0s"},
+	{"lock_timeout", "0", false, duration, ""},
 	{"max_identifier_length", "63", false, readOnly, ""},
 	{"max_index_keys", "32", false, readOnly, ""},
 	{MaxTime, "0", false, duration, ""},
@@ -189,6 +189,9 @@ func (s Setting) Assign(value string) (Assignment, error) {
 		a.Value = strings.Trim(a.Value, "' ")
 		if _, ok := ParseTimeout(plain); !ok {
 			want = "a time such as '500ms', '30s' or '5min'"
+		}
+		if want != "" && s.Name == "lock_timeout" { // it has always taken any value
+			a.Value, a.Warning, want = s.Default, fmt.Sprintf("%s is %s: %.100q is not %s", s.Name, s.Default, value, want), ""
 		}
 	case s.kind == tuning:
 		a.Warning = s.Name + " has no effect: " + onlyTunes

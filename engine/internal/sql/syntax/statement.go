@@ -187,15 +187,15 @@ type ShowChunks struct{ Table Ref }
 // Properties implements Statement.
 func (*ShowChunks) Properties() Properties { return reader("SHOW CHUNKS") }
 
-// ShowQueries is SHOW QUERIES.
-type ShowQueries struct{}
+// ShowQueries is SHOW [ALL] QUERIES.
+type ShowQueries struct{ All bool }
 
 // Properties implements Statement.
 func (*ShowQueries) Properties() Properties {
 	return Properties{Kind: "SHOW QUERIES", Access: NoWrites, ReturnsRows: true}
 }
 
-// Kill is KILL id, which cancels a running statement.
+// Kill is KILL id, which ends a running statement or other work.
 type Kill struct {
 	ID  string
 	Pos int // byte offset of ID in the statement

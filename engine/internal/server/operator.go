@@ -1,0 +1,31 @@
+package server
+
+import (
+	"regexp"
+
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+)
+
+// Limits of the statements that AdmitQuery lets in beyond all others.
+const (
+	maxOperatorStatements = 32
+	maxOperatorBytes      = 8 << 10
+)
+
+// aboutActivity finds the tables and functions of PostgreSQL that show or end work.
+var aboutActivity = regexp.MustCompile(`(?i)\bpg_(stat_activity|locks|blocking_pids|cancel_backend|terminate_backend)\b`)
+
+// isForOperators reports whether a statement shows the state of the cluster, or ends work.
+func (c *Conn) isForOperators(text string) bool {
+	if len(text) > maxOperatorBytes {
+		return false
+	}
+	st, err := syntax.Postgres.Parse(text, nil)
+	switch st := st.(type) {
+	case *syntax.ShowQueries, *syntax.Kill, *syntax.ShowNodes, *syntax.ShowTables, *syntax.ShowReplicas:
+		return true
+	case *syntax.Select:
+		return !st.Locks() && aboutActivity.MatchString(text)
+	}
+	return err != nil && aboutActivity.MatchString(text)
+}
