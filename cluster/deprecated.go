@@ -35,6 +35,12 @@ func (n *Node) OnShortage(f func(context.Context, UnderReplication)) { n.OnUnder
 // Deprecated: use [Node.Evict].
 func (n *Node) Spare() bool { return n.Evict() }
 
+// AppendsNeedWriteLock reports whether an append that commits to the log waits for open changes,
+// because a member runs a release before protocol 10.
+//
+// Deprecated: it is always false, because such nodes can no longer be members.
+func (n *Node) AppendsNeedWriteLock() bool { return false }
+
 // OnlyHashes reports whether the node runs a release that shuffles rows by their hashes only.
 //
 // Deprecated: compare Member.Protocol.

@@ -405,10 +405,10 @@
 // # Protocols
 //
 // Nodes work together if their versions of the [Protocol] overlap. This release speaks version 11,
-// and works with 10 and 9, those of the last two releases. What a new version adds is listed in
+// and works with 10, that of the last release. What a new version adds is listed in
 // protocol_features.go, and used only when no member lacks it.
 //
-// A cluster of an earlier release is upgraded through protocol 9, or with all nodes stopped. If
+// A cluster of an earlier release is upgraded through protocol 10, or with all nodes stopped. If
 // it has no log yet, that starts when all nodes are up at once.
 //
 // # Guarantees

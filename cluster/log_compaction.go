@@ -78,7 +78,7 @@ func (n *Node) commitRewritten(ctx context.Context, t *Table, r *rewritten) erro
 	pieces := map[string]*stored{piece.id: piece}
 	waiting, cancel := context.WithTimeout(ctx, deadlockTimeout) // the next commit schedules it again
 	defer cancel()
-	isOptional := r.isSmallMerge() && TakesAppends(t.definition()) && !n.AppendsNeedWriteLock()
+	isOptional := r.isSmallMerge() && TakesAppends(t.definition())
 	if isOptional {
 		defer time.AfterFunc(mergePatience, cancel).Stop()
 	}

@@ -72,7 +72,7 @@ func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
 // It returns the effects that are no changes, by name.
 func (tx *Tx) prepare(ctx context.Context) (effects map[string]storage.Effect, err error) {
 	effects = map[string]storage.Effect{}
-	if name := tx.appendsTo(); tx.holds(lockCommitting+name) || name != "" && !tx.node.AppendsNeedWriteLock() {
+	if name := tx.appendsTo(); name != "" {
 		if err = tx.lockAppendCommit(ctx, name); err == nil {
 			effects[name], err = tx.appendEffect(ctx, name)
 		}

@@ -23,7 +23,7 @@ import (
 // with an error. TestMessagesBetweenNodes in several packages fails when a message changes.
 const (
 	protocolVersion = 11
-	oldestProtocol  = 9
+	oldestProtocol  = 10
 
 	// oldestRelease speaks oldestProtocol. Clusters of earlier releases are upgraded through it.
 	oldestRelease = release.Oldest

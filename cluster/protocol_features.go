@@ -10,14 +10,8 @@ import (
 // remove the feature, and the code for the nodes that lack it. Log stays, because it starts only
 // once all nodes have been up together, and a Mesh may never have it.
 var firstProtocol = [feature.Count]byte{
-	feature.Log:           7,
-	feature.CommitLock:    10,
-	feature.SegmentQuorum: 10,
-	feature.Spellings:     10,
-	feature.Tickets:       10,
-	feature.Pushes:        10,
-	feature.ArrayMerge:    10,
-	feature.BuiltIns:      11,
+	feature.Log:      7,
+	feature.BuiltIns: 11,
 }
 
 // AnyLacks reports whether one of the members runs a release without a feature. It is for package

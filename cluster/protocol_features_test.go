@@ -1,11 +1,9 @@
 package cluster
 
 import (
-	"context"
 	"errors"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/eau2db/eau2/internal/feature"
 )
@@ -27,28 +25,12 @@ func TestEachFeatureIsLackedOnlyByOlderNodes(t *testing.T) {
 }
 
 func TestATooOldNodeIsToldThroughWhichReleaseToUpgrade(t *testing.T) {
-	err := CheckProtocols("a", OwnProtocol(), "b", Protocol{Version: 8, Oldest: 5})
-	const advice = "upgrade b and all other old nodes to release 0.11 first"
+	err := CheckProtocols("a", OwnProtocol(), "b", Protocol{Version: 9, Oldest: 8})
+	const advice = "upgrade b and all other old nodes to release 0.12 first"
 	if !errors.Is(err, ErrProtocol) || !strings.Contains(err.Error(), advice) {
-		t.Errorf("protocol 8: %v", err)
-	}
-	if err := CheckProtocols("a", OwnProtocol(), "b", Protocol{Version: 9, Oldest: 8}); err != nil {
 		t.Errorf("protocol 9: %v", err)
 	}
-}
-
-// The statement may have begun before the older node came back.
-func TestAnAppendThatSharesTheSchemaTakesNoWriteLock(t *testing.T) {
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	n := startMeshOf(t, firstProtocol[feature.CommitLock]-1, 1, 1, false).nodes[0]
-	putNumbers(t, ctx, withHistory(n), "t", 0, 1)
-	release, err := n.ShareSchema(ctx, "t")
-	must(t, err)
-	alter := n.Begin()
-	defer alter.Rollback()
-	must(t, alter.Lock(ctx, "t")) // as LockSchema does before it waits for the sharers
-	appendNumbers(t, ctx, n, 1, 2)
-	release()
-	must(t, alter.LockSchema(ctx, "t"))
+	if err := CheckProtocols("a", OwnProtocol(), "b", Protocol{Version: 10, Oldest: 9}); err != nil {
+		t.Errorf("protocol 10: %v", err)
+	}
 }

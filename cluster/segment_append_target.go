@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
@@ -105,10 +104,7 @@ func (w *Writer) lockTarget(ctx context.Context) (release func(), err error) {
 
 // lockForWriter takes the locks with which tx, which has none, commits the rows of w.
 func (tx *Tx) lockForWriter(ctx context.Context, w *Writer) error {
-	// The holder of the write lock may wait for a statement that shares the schema. That began
-	// before the older node came.
-	takesTurns := tx.node.AppendsNeedWriteLock() && !tx.node.locks.isHeld(lockSchema+w.targetName())
-	if !TakesAppends(w.schema) || takesTurns {
+	if !TakesAppends(w.schema) {
 		if err := tx.lockOrBypass(ctx, w.targetName()); err != nil {
 			return err
 		}
@@ -147,11 +143,6 @@ func (tx *Tx) lockCommitAfter(ctx context.Context, name string, releaseAppending
 	}
 	return tx.acquire(ctx, name, lockCommitting)
 }
-
-// AppendsNeedWriteLock reports whether an append that commits to the log waits for open changes,
-// because a member runs an older release. Its statement must not call ShareSchema then.
-// AppendsNeedWriteLock is for package engine.
-func (n *Node) AppendsNeedWriteLock() bool { return AnyLacks(n.Members(), feature.CommitLock) }
 
 // follow makes w append to the present successor of its table. The error is ErrReplaced if there is
 // none that can take the rows.

@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
@@ -110,13 +109,6 @@ func (n *Node) segmentsSince(since arrivals) segmentReply {
 // askSegments asks a member for the segments that it has not sent yet. table may be "".
 func (n *Node) askSegments(ctx context.Context, m Member, table string) (reply segmentReply, err error) {
 	r := segmentRequest{Name: table, ID: n.Snapshot().ids.Get(table)}
-	if m.lacks(feature.SegmentQuorum) { // it can tell only of one table
-		b, err := n.exchange(ctx, m.ID, kindEntries, Encode(entryRequest{Name: r.Name, ID: r.ID}))
-		if err == nil {
-			reply.Entries, err = decodeEntries(b)
-		}
-		return reply, err
-	}
 	if last, known := n.pulled.Load(m.ID); known {
 		r.Since = last.(arrivals)
 	}

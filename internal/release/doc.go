@@ -8,5 +8,5 @@ const (
 	// Previous is the last release before it, whose nodes work with those of this one.
 	Previous = "0.12"
 	// Oldest is the first release whose nodes still do.
-	Oldest = "0.11"
+	Oldest = "0.12"
 )

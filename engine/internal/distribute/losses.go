@@ -9,8 +9,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/feature"
-	"github.com/eau2db/eau2/internal/system/schedule"
 )
 
 // A request with fragment.Marks asks for the losses of its fragment. They follow the last block of
@@ -46,9 +44,6 @@ func (r *Runner) markedFragmentRequested(ctx context.Context, request []byte, ou
 // fetchFragment lets a node run a fragment. request is that of kindFragment.
 func (r *Runner) fetchFragment(ctx context.Context, node cluster.Member, request []byte, marks *fragment.Marks, out func([]byte) error) error {
 	quota := exec.MemoryOf(ctx, nil).Quota()
-	if cluster.AnyLacks([]cluster.Member{node}, feature.Tickets) {
-		quota.Ticket = schedule.Ticket{}
-	}
 	if marks != nil || quota != (exec.Quota{}) {
 		header := fragmentHeader{*cmp.Or(marks, &fragment.Marks{}), quota, marks == nil}
 		marked := append(codec.AppendText(nil, string(cluster.Encode(header))), request...)

@@ -10,7 +10,6 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/system/uninit"
 )
 
@@ -36,7 +35,7 @@ type pushKey struct {
 // planPushes decides which sources of a stage push their rows. requests has that of each node, or
 // nil if it takes no part.
 func (q *query) planPushes(s *stageRun, requests []*stageRequest) {
-	if q.runner.Force%2 == 1 || cluster.AnyLacks(q.nodes, feature.Pushes) {
+	if q.runner.Force%2 == 1 {
 		return
 	}
 	for i, x := range plan.Leaves[*plan.Exchange](s.Plan) {

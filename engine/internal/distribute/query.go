@@ -16,7 +16,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/system/liveness"
 )
 
@@ -123,7 +122,6 @@ func (q *query) options() fragment.Options {
 	o.Frugal, o.Force, o.Read = q.thrift > 0, q.runner.Force, q.read
 	if q.thrift < 2 && !q.opt.Trial.NoStages {
 		o.Dict, o.Self = q.coveringDict, q.self
-		o.WorkersMerge = !cluster.AnyLacks(q.nodes, feature.ArrayMerge)
 		o.Cluster, o.Weights = q, q.slow.weights(q.nodes)
 		if q.consumer != nil && len(q.nonMembers()) == 0 {
 			o.ChunkRows = q.consumer.ChunkRows()

@@ -11,7 +11,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/load/conform"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/types/sqltype"
@@ -103,12 +102,7 @@ func (l *rangeLoad) demandsAllNodes(ctx context.Context) bool {
 }
 
 // countNodes returns the number of nodes that can parse the text.
-func (l *rangeLoad) countNodes() int {
-	if len(l.o.SQL.Casts.Types) > 0 && cluster.AnyLacks(l.w.Members(), feature.Spellings) {
-		return 1
-	}
-	return len(l.w.Members())
-}
+func (l *rangeLoad) countNodes() int { return len(l.w.Members()) }
 
 // nodes returns the members of the table, with this node first.
 func (l *rangeLoad) nodes() []cluster.Member {

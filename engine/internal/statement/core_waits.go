@@ -8,7 +8,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/system/task"
 )
@@ -19,9 +18,6 @@ type waiting = map[int64]schedule.Reason
 func (c *Core) waitingAt(ctx context.Context, m cluster.Member) (all waiting, err error) {
 	if m.ID == c.Node.ID() {
 		return c.Runner.Scheduler.Waiting(), nil
-	}
-	if cluster.AnyLacks([]cluster.Member{m}, feature.Tickets) {
-		return nil, nil
 	}
 	err = c.Node.Fetch(ctx, m, kindWaiting, nil, func(b []byte) error { return cluster.Decode(b, &all) })
 	return all, err

@@ -31,7 +31,6 @@ type insertFacts struct {
 	inTransaction bool
 	hasQuery      bool
 	schema        *cluster.Schema // nil if the table has only columns
-	hasOlderNode  bool            // see cluster.Node.AppendsNeedWriteLock
 }
 
 func (f insertFacts) kind() insertKind {
@@ -40,8 +39,6 @@ func (f insertFacts) kind() insertKind {
 		return transactionInsert
 	case f.hasQuery && isChecked(f.schema):
 		return queryAppend
-	case f.hasOlderNode && hasHistory(f.schema):
-		return transactionInsert
 	}
 	return plainAppend
 }
@@ -60,7 +57,7 @@ func (s *statement) inserting(table syntax.Ref, hasQuery bool, f func(tx *cluste
 		if err != nil {
 			return nil, s.at(table, err)
 		}
-		facts.schema, facts.hasOlderNode = schema, hasHistory(schema) && s.core.Node.AppendsNeedWriteLock()
+		facts.schema = schema
 		if facts.kind() == plainAppend {
 			defer release()
 			if err := s.recheck(); err != nil {

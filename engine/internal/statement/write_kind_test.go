@@ -13,12 +13,11 @@ func TestTheKindOfAnInsert(t *testing.T) {
 	for want, all := range map[insertKind][]insertFacts{
 		plainAppend: {
 			{}, {hasQuery: true}, {schema: strict}, {schema: history}, {schema: &cluster.Schema{Keys: keys}},
-			{schema: strict, hasOlderNode: true},
 		},
 		queryAppend: {{schema: strict, hasQuery: true}, {schema: history, hasQuery: true}},
 		transactionInsert: {
 			{inTransaction: true}, {inTransaction: true, schema: strict, hasQuery: true}, {schema: identity},
-			{schema: &cluster.Schema{Enforced: true, Keys: keys}, hasQuery: true}, {schema: history, hasOlderNode: true},
+			{schema: &cluster.Schema{Enforced: true, Keys: keys}, hasQuery: true},
 		},
 	} {
 		for i, facts := range all {

@@ -31,9 +31,8 @@ type Options struct {
 	// Dict returns the dictionary that nearly all rows of a column use on all nodes, or nil.
 	// If Dict is nil, the dense state of an aggregate is not sent as arrays.
 	Dict func(scan *plan.Scan, col int) *column.Dict
-	// WorkersMerge says that workers can merge such arrays. Self is the number of the coordinator.
-	WorkersMerge bool
-	Self         int
+	// Self is the number of the coordinator.
+	Self int
 	// RefusesBuiltIns says that a node runs built-in flat maps only for its own build.
 	RefusesBuiltIns bool
 	// ByChunk says that the rows end with a row id, and one node must consume all those of a chunk.

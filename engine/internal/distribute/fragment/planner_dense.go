@@ -65,7 +65,7 @@ func (p *planner) arrayDomains(n *plan.Aggregate, e group.Estimate, in pending) 
 // workersMayMerge reports whether each worker can merge a range of the arrays of n.
 func (p *planner) workersMayMerge(n *plan.Aggregate) bool {
 	hasDistinct := len(group.KeysOf(n)) > len(n.Keys) // the values of a group would be in several ranges
-	return p.opt.WorkersMerge && p.nodes >= 2 && !hasDistinct
+	return p.nodes >= 2 && !hasDistinct
 }
 
 // spreadArraysPay reports whether arrays that the workers merge cost each of them less than an

@@ -13,16 +13,14 @@ import (
 
 var programs = proctest.ProgramFlags()
 
-// The commits of release.Previous and release.Oldest.
-const lastRelease, oldestRelease = "7739519a", "bfda4836"
+// lastRelease is the commit of release.Previous, which is also release.Oldest.
+const lastRelease = "7739519a"
 
 // releaseOf returns the commit of an old program.
 func releaseOf(program string) string { return strings.TrimPrefix(filepath.Base(program), "eau2sh-") }
 
 // worksWithCurrent reports whether the nodes of an old program work with current ones.
-func worksWithCurrent(program string) bool {
-	return releaseOf(program) == lastRelease || releaseOf(program) == oldestRelease
-}
+func worksWithCurrent(program string) bool { return releaseOf(program) == lastRelease }
 
 func TestUpgradeOfACluster(t *testing.T) {
 	fromEachRelease(t, func(t *testing.T, old, current string) {
