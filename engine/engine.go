@@ -251,7 +251,7 @@ type Waits struct {
 	ForMemory, ForThread   int           // the statements that wait now
 	MemoryTime, ThreadTime time.Duration // the sums of all waits since Open
 
-	ForLock int // likewise
+	ForLock  int // likewise
 	LockTime time.Duration
 }
 

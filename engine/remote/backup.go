@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/column"
@@ -18,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/tables/access"
 	"github.com/eau2db/eau2/internal/tables/loaded"
 	"github.com/eau2db/eau2/internal/types/sqltype"

@@ -9,7 +9,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/column"
@@ -21,6 +20,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/tables/access"
 	"github.com/eau2db/eau2/internal/tables/names"
 	"github.com/eau2db/eau2/internal/types/sqltype"

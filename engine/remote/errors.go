@@ -3,13 +3,13 @@ package remote
 import (
 	"encoding/json"
 
-	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/optionerr"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -22,7 +22,7 @@ func init() {
 		"ending":        ErrEnding,
 		"client file":   statement.ErrClientFile,
 		"tx done":       statement.ErrTxDone,
-		"lock timeout": activity.ErrLockTimeout,
+		"lock timeout":  activity.ErrLockTimeout,
 		"killed":        statement.ErrKilled,
 		"sor no rows":   sor.ErrNoRows,
 		"sor not sor":   sor.ErrNotSoR,

@@ -8,13 +8,13 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/flight"
 	"github.com/apache/arrow-go/v18/arrow/flight/flightsql"
 
-	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 

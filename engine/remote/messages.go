@@ -67,8 +67,8 @@ type query struct {
 	Private     bool   `json:"private,omitempty"`     // see statement.Session; older nodes warn of TEMPORARY
 	suffix      string // ends the name of the call; see Client.forward
 
-	Caps map[string]string `json:"caps,omitempty"` // see statement.Session.CapSettings
-	LockTimeout time.Duration `json:"lock_timeout,omitempty"` // the setting; older nodes ignore it
+	Caps        map[string]string `json:"caps,omitempty"`         // see statement.Session.CapSettings
+	LockTimeout time.Duration     `json:"lock_timeout,omitempty"` // the setting; older nodes ignore it
 
 	BackupRoles []byte `json:"backup_roles,omitempty"` // see backup.Index.Roles; older nodes ignore it
 

@@ -11,7 +11,6 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
-	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -20,6 +19,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/sor"
 )
@@ -279,7 +279,7 @@ func (s *service) file(ctx context.Context, in *wire.Receiver) io.Reader {
 type counted struct {
 	r     io.Reader
 	stats *server.Stats
-	work *activity.Work
+	work  *activity.Work
 }
 
 func (c *counted) Read(p []byte) (int, error) {

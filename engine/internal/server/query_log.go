@@ -38,7 +38,7 @@ type logLine struct {
 
 	MemoryWait float64 `json:"memory_wait,omitempty"` // seconds of Duration
 	ThreadWait float64 `json:"thread_wait,omitempty"`
-	LockWait float64 `json:"lock_wait,omitempty"`
+	LockWait   float64 `json:"lock_wait,omitempty"`
 }
 
 // Lengths in bytes above which a line has only the beginning and the end.

@@ -45,10 +45,10 @@ type Server struct {
 	// handle on another connection.
 	prepared statement.PreparedStatements
 
-	secret   string     // signs bearer tokens
-	accounts sync.Map   // the *account of each catalog.RoleID
-	operators slots // see AdmitQuery
-	logging  sync.Mutex // held while a line is written to QueryLog
+	secret    string     // signs bearer tokens
+	accounts  sync.Map   // the *account of each catalog.RoleID
+	operators slots      // see AdmitQuery
+	logging   sync.Mutex // held while a line is written to QueryLog
 
 	mu           sync.Mutex
 	clients      map[string]int // running statements, by the address of their connection

@@ -59,22 +59,22 @@ type Core struct {
 
 	unreported atomic.Pointer[[]string] // the warnings of Open, until a statement has shown them
 
-	local        *Session
-	expiring     sync.Map // has each expiryJob that runs
-	connections  sync.Map // the keys are *Connection
-	temporary    sync.Map // the keys are the temporary schemas of the sessions that have not ended
-	sequences    blocks
-	advisory     advisoryLocks
-	attached     attachments
-	latestRoles  rolesCache
-	txRoles      rolesCache // the roles in the snapshots of transactions
+	local       *Session
+	expiring    sync.Map // has each expiryJob that runs
+	connections sync.Map // the keys are *Connection
+	temporary   sync.Map // the keys are the temporary schemas of the sessions that have not ended
+	sequences   blocks
+	advisory    advisoryLocks
+	attached    attachments
+	latestRoles rolesCache
+	txRoles     rolesCache // the roles in the snapshots of transactions
 
 	mu          sync.Mutex
 	closed      bool
-	stopped     error // refuses new statements
-	running     int // statements
-	runningOnce int // those of them for which task.IsOnce holds
-	stallCheck *time.Timer // nil unless checkStalls is due
+	stopped     error          // refuses new statements
+	running     int            // statements
+	runningOnce int            // those of them for which task.IsOnce holds
+	stallCheck  *time.Timer    // nil unless checkStalls is due
 	active      sync.WaitGroup // counts the running statements
 	cleanup     *time.Timer    // see scheduleCleanup
 	plans       planCache

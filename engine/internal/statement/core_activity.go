@@ -160,7 +160,9 @@ func (all *clusterActivity) entries(yield func(activity.Place, activity.Entry) b
 	}
 }
 
-func (all *clusterActivity) at(p activity.Place) activity.Entry { return all.nodes[p.Node].Entries[p.Index] }
+func (all *clusterActivity) at(p activity.Place) activity.Entry {
+	return all.nodes[p.Node].Entries[p.Index]
+}
 
 // id returns what KILL takes for the work with a number on a node.
 func (all *clusterActivity) id(node, number int) string {

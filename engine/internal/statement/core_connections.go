@@ -118,7 +118,7 @@ func (c *Core) locks(ctx context.Context) (rows []pgcatalog.Lock) {
 			row := rowOf(e.Awaits)
 			row.WaitBegun = time.Now().Add(-time.Duration(e.Waited * float64(time.Second)))
 			for _, p := range all.blockers[at] {
-				row.Blockers = append(row.Blockers, processOf(p))
+				row.Blockers = append(row.Blockers, int(processOf(p)))
 			}
 			rows = append(rows, row)
 		}

@@ -52,10 +52,10 @@ type Result struct {
 	kind     string            // see Tag
 	nanos    []bool            // see format.Converter.Nanos
 	err      error
-	returned int64        // rows
-	memory   *exec.Memory // the budget of the query; may be nil
-	work *activity.Work // of the statement; may be nil
-	losses   *loss.Tally  // become Warnings when the rows end; may be nil
+	returned int64          // rows
+	memory   *exec.Memory   // the budget of the query; may be nil
+	work     *activity.Work // of the statement; may be nil
+	losses   *loss.Tally    // become Warnings when the rows end; may be nil
 }
 
 // Batches is the source of rows: a running plan, or a connection.

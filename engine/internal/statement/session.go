@@ -35,9 +35,9 @@ type Settings struct {
 	TimeZone   string // likewise
 	History    string // likewise
 
-	Identity Identity          // only of Session.Defaults; see Session.Identity
-	LockTimeout time.Duration // likewise; see Session.LockTimeout
-	Caps     map[string]string // likewise; see Session.CapSettings
+	Identity    Identity          // only of Session.Defaults; see Session.Identity
+	LockTimeout time.Duration     // likewise; see Session.LockTimeout
+	Caps        map[string]string // likewise; see Session.CapSettings
 }
 
 // Zone returns the time zone, as package times names it.

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/tables/access"
 )
 

@@ -19,7 +19,7 @@ type Client struct {
 	Addr      string
 	NodeAddr  string        // the value of inet_server_addr()
 	ProcessID uint32        // the value of pg_backend_pid()
-	HangUp func() // closes the connection; may be nil
+	HangUp    func()        // closes the connection; may be nil
 	TLS       bool          // pg_stat_ssl shows this
 	Folders   input.Folders // the folders of the node, from which a statement may read if it says so
 	Upload    *Upload       // nil if the client has not sent a file

@@ -34,10 +34,10 @@ type Transaction struct {
 
 	mu         sync.Mutex
 	open       atomic.Bool
-	begun      atomic.Int64 // see Number
-	failed     error        // all further statements return this error
-	work atomic.Pointer[activity.Work] // nil whenever tx is
-	tx         *cluster.Tx // nil if it has failed or is not open
+	begun      atomic.Int64                  // see Number
+	failed     error                         // all further statements return this error
+	work       atomic.Pointer[activity.Work] // nil whenever tx is
+	tx         *cluster.Tx                   // nil if it has failed or is not open
 	readOnly   bool
 	savepoints []savepoint
 	pending    pendingKeys

@@ -8,7 +8,6 @@ import (
 	"io"
 	"slices"
 
-	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/eval"
@@ -18,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/tables/names"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )

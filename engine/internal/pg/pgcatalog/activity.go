@@ -45,7 +45,7 @@ type Lock struct {
 	// ProcessID is 0 unless the owner is a connection of this node. So are those of the Blockers.
 	ProcessID int64
 	WaitBegun time.Time // zero if the lock is held
-	Blockers  []int64
+	Blockers  []int
 }
 
 // lockRows returns those of pg_locks. The locks of an owner that look alike there are one row.
@@ -100,7 +100,7 @@ func advisoryIDs(key string) (classID, objID, objSubID int64) {
 // blockingPIDs is pg_blocking_pids. As for PostgreSQL's prepared transactions, 0 stands for work
 // without a process id here.
 func (c *Catalog) blockingPIDs(a arguments) any {
-	pids := []int64{}
+	pids := []int{}
 	for _, l := range c.AllLocks() {
 		if l.ProcessID != 0 && l.ProcessID == number(a[0]) {
 			pids = append(pids, l.Blockers...)

@@ -57,7 +57,7 @@ func (p place) tail(text string) place {
 func newConn(s *Server, raw net.Conn) *conn {
 	c := &conn{
 		stream: stream{net: raw, limit: maxLoginMessage, watched: make(chan struct{}, 1)},
-		Conn: s.Server.NewConn(raw.RemoteAddr().String(), func() { raw.Close() }),
+		Conn:   s.Server.NewConn(raw.RemoteAddr().String(), func() { raw.Close() }),
 		server: s, raw: raw, reported: map[string]string{}, statements: map[string]*prepared{}, portals: map[string]*portal{},
 	}
 	c.ctx, c.end = context.WithCancelCause(s.ctx)
