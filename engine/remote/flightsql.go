@@ -51,7 +51,7 @@ func newFlightSQL(s *service) flight.FlightServer {
 		flightsql.SqlInfoFlightSqlServerSql:                true,
 		flightsql.SqlInfoFlightSqlServerSubstrait:          false,
 		flightsql.SqlInfoFlightSqlServerTransaction:        int32(flightsql.SqlTransactionSavepoint),
-		flightsql.SqlInfoFlightSqlServerTransactionTimeout: int32(server.IdleTime.Milliseconds()),
+		flightsql.SqlInfoFlightSqlServerTransactionTimeout: int32(statement.IdleTime.Milliseconds()),
 		flightsql.SqlInfoTransactionsSupported:             true,
 		flightsql.SqlInfoFlightSqlServerCancel:             false,
 		flightsql.SqlInfoFlightSqlServerBulkIngestion:      true,

@@ -112,7 +112,7 @@ func TestCreateLeavesTheTableOfAnotherRoleAlone(t *testing.T) {
 
 func connOf(t *testing.T, s *Server, name string) *Conn {
 	user, _ := s.User(name)
-	c := s.NewConn(name)
+	c := s.NewConn(name, nil)
 	t.Cleanup(c.Close)
 	c.NewTransaction("")
 	if err := c.LogIn(t.Context(), user.ID); err != nil {

@@ -3,6 +3,7 @@ package server
 import (
 	"regexp"
 
+	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
@@ -16,16 +17,16 @@ const (
 var aboutActivity = regexp.MustCompile(`(?i)\bpg_(stat_activity|locks|blocking_pids|cancel_backend|terminate_backend)\b`)
 
 // isForOperators reports whether a statement shows the state of the cluster, or ends work.
-func (c *Conn) isForOperators(text string) bool {
+func isForOperators(text string) bool {
 	if len(text) > maxOperatorBytes {
 		return false
 	}
-	st, err := syntax.Postgres.Parse(text, nil)
-	switch st := st.(type) {
+	st, _ := sql.ParserOf(syntax.Postgres).Parse(text) // nil for one with parameters
+	switch st.(type) {
 	case *syntax.ShowQueries, *syntax.Kill, *syntax.ShowNodes, *syntax.ShowTables, *syntax.ShowReplicas:
 		return true
-	case *syntax.Select:
-		return !st.Locks() && aboutActivity.MatchString(text)
+	case *syntax.Select, nil:
+		return aboutActivity.MatchString(text)
 	}
-	return err != nil && aboutActivity.MatchString(text)
+	return false
 }

@@ -12,7 +12,7 @@ import (
 
 // login returns another connection to the server of c, as PostgreSQL's protocol makes it.
 func login(t *testing.T, c *Conn, params map[string]string) *Conn {
-	c = c.server.NewConn("client")
+	c = c.server.NewConn("client", nil)
 	c.Principal = statement.WriteToken
 	c.NewTransaction("")
 	if _, err := c.Login(params); err != nil {
@@ -114,7 +114,7 @@ func TestSettingsOfALogin(t *testing.T) {
 	if got := maps.Collect(a.Reported); got["application_name"] != "my app" || got["client_encoding"] != "UTF8" || !strings.HasPrefix(got["server_version"], "15.0 (eau2") {
 		t.Errorf("reported are %v", got)
 	}
-	if _, err := first.server.NewConn("").Login(map[string]string{"options": "-c nothing=1"}); err == nil {
+	if _, err := first.server.NewConn("", nil).Login(map[string]string{"options": "-c nothing=1"}); err == nil {
 		t.Error("an unknown setting was accepted")
 	}
 }
@@ -156,7 +156,7 @@ func TestReadCommittedHoldsOnlyWhatItWrites(t *testing.T) {
 			BEGIN => BEGIN
 			FROM t => 1
 			>UPDATE t SET x = 2 => UPDATE 1`)
-		time.Sleep(100 * IdleTime)
+		time.Sleep(100 * statement.IdleTime)
 		play(t, a, b, `
 			FROM t => 2
 			>UPDATE t SET x = 3 => UPDATE 1
@@ -175,7 +175,7 @@ func TestReadCommittedHoldsOnlyWhatItWrites(t *testing.T) {
 			COMMIT => ROLLBACK
 			BEGIN => BEGIN
 			DELETE FROM t => DELETE 1`)
-		time.Sleep(2 * IdleTime)
+		time.Sleep(2 * statement.IdleTime)
 		if got := answer(t, a, "COMMIT"); got == "COMMIT" || got == "ROLLBACK" {
 			t.Errorf("COMMIT after the idle time answers %s, and no error", got)
 		}
@@ -183,7 +183,7 @@ func TestReadCommittedHoldsOnlyWhatItWrites(t *testing.T) {
 			SET idle_in_transaction_session_timeout = 0 => SET
 			BEGIN => BEGIN
 			DELETE FROM t => DELETE 1`)
-		time.Sleep(2 * IdleTime)
+		time.Sleep(2 * statement.IdleTime)
 		play(t, a, b, "COMMIT => COMMIT")
 	})
 }

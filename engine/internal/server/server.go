@@ -131,7 +131,7 @@ func (c *Conn) AdmitQuery(
 	if err == nil || ClassOf(err) != Exhausted {
 		return admitted, end, err
 	}
-	if text != nil && c.IsOperator(ctx) && c.isForOperators(text()) {
+	if text != nil && c.IsOperator(ctx) && isForOperators(text()) {
 		if c.server.operators.take(ctx, maxOperatorStatements) {
 			return exec.WithMemory(ctx, c.Memory), func(error) { c.server.operators.release() }, nil
 		}

@@ -17,7 +17,7 @@ func openConn(t *testing.T, o Options) *Conn {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { core.Close() })
-	c := New(core, o).NewConn("client")
+	c := New(core, o).NewConn("client", nil)
 	c.Principal = statement.WriteToken
 	return c
 }
@@ -52,13 +52,13 @@ func TestAnIdleTransactionIsRolledBack(t *testing.T) {
 		c.NewTransaction("")
 		err := run(t, c, "BEGIN", "CREATE TABLE t (x INT)")
 		_, end, _ := c.Admit(t.Context(), 0)
-		time.Sleep(2 * IdleTime) // in a long statement
+		time.Sleep(2 * statement.IdleTime) // in a long statement
 		end(nil)
-		time.Sleep(IdleTime - time.Second)
+		time.Sleep(statement.IdleTime - time.Second)
 		if err := errors.Join(err, run(t, c, "FROM t")); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(IdleTime + time.Second)
+		time.Sleep(statement.IdleTime + time.Second)
 		for _, text := range []string{"CREATE TABLE u (x INT)", "BEGIN", "COMMIT"} {
 			if err := run(t, c, text); !errors.Is(err, statement.ErrTxDone) {
 				t.Errorf("%s: %v", text, err)
@@ -90,4 +90,30 @@ func TestTransactionsAreLimitedAndCanAlwaysEnd(t *testing.T) {
 	if c.server.transactions != 0 {
 		t.Errorf("%d transactions outlast their connection", c.server.transactions)
 	}
+}
+
+func TestAStalledClientKeepsItsLockUntilSomebodyWaits(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
+		c := openConn(t, Options{})
+		c.NewTransaction("")
+		if err := run(t, c, "CREATE TABLE t AS SELECT 1 AS x", "BEGIN", "DELETE FROM t"); err != nil {
+			t.Fatal(err)
+		}
+		_, end, _ := c.Admit(t.Context(), 0) // of a result that is being sent
+		defer end(nil)
+		time.Sleep(10 * statement.IdleTime)
+		if err := run(t, c, "FROM t"); err != nil {
+			t.Fatalf("while nobody waits: %v", err)
+		}
+		began := time.Now()
+		if got := answer(t, login(t, c, nil), "UPDATE t SET x = 2"); got != "UPDATE 1" {
+			t.Errorf("the waiter gets %s", got)
+		}
+		if waited := time.Since(began); waited.Truncate(statement.IdleTime) != statement.IdleTime {
+			t.Errorf("it has waited for %v", waited)
+		}
+		if err := run(t, c, "COMMIT"); !errors.Is(err, statement.ErrTxDone) {
+			t.Errorf("the stalled client gets %v", err)
+		}
+	})
 }

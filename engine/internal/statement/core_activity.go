@@ -71,13 +71,18 @@ func (c *Core) serveActivity() {
 // isQuery reports whether SHOW QUERIES lists e.
 func isQuery(e activity.Entry) bool { return e.Kind == activity.Statement && e.Text != "" }
 
-// ownActivity returns that of this node, without secrets.
+// ownActivity returns that of this node.
 func (c *Core) ownActivity() nodeActivity {
-	entries := c.Node.Activity().List()
+	scheduler := c.Runner.Scheduler
+	return nodeActivity{withoutSecrets(c.Node.Activity().List()), scheduler.Waiting(), scheduler.Using()}
+}
+
+// withoutSecrets makes the texts of entries fit to be shown.
+func withoutSecrets(entries []activity.Entry) []activity.Entry {
 	for i, e := range entries {
 		entries[i].Text = oneLine(objstore.Redact(e.Text))
 	}
-	return nodeActivity{entries, c.Runner.Scheduler.Waiting(), c.Runner.Scheduler.Using()}
+	return entries
 }
 
 // maxShownText is the number of bytes after which SHOW QUERIES cuts a statement.

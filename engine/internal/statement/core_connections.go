@@ -29,15 +29,15 @@ func (c *Core) AddConnection(conn *Connection) (remove func()) {
 // activity returns the connections of this node. Untrusted SQL does not get their statements, nor
 // does a viewer those of other users, or their addresses.
 func (c *Core) activity(ctx context.Context, viewer *Session) (all []pgcatalog.Activity) {
-	own, byProcess := c.ownActivity(), map[uint32][]activity.Entry{}
-	for _, e := range own.Entries {
+	waiting, byProcess := c.Runner.Scheduler.Waiting(), map[uint32][]activity.Entry{}
+	for _, e := range withoutSecrets(c.Node.Activity().ListUnnumbered()) {
 		byProcess[e.ProcessID] = append(byProcess[e.ProcessID], e)
 	}
 	for key := range c.connections.Range {
 		conn := key.(*Connection)
 		a := conn.activity()
 		for _, e := range byProcess[conn.Session.Client.ProcessID] {
-			addWork(&a, e, own.Waiting[e.Order])
+			addWork(&a, e, waiting[e.Order])
 		}
 		if IsReadOnly(ctx) {
 			a.Query = ""

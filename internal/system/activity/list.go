@@ -34,6 +34,33 @@ func (e *Entry) AwaitsLock() bool { return e.Awaits != Lock{} }
 
 // List returns the work of the node, the oldest first. The texts may have secrets.
 func (r *Registry) List() []Entry {
+	all := r.states()
+	for _, s := range all { // most lists show only statements
+		if s.Kind == Statement {
+			r.numberOf(s.work)
+		}
+	}
+	list := make([]Entry, len(all))
+	for i, s := range all {
+		s.Number = r.numberOf(s.work)
+		if s.transaction != nil {
+			s.Transaction = r.numberOf(s.transaction)
+		}
+		list[i] = s.Entry
+	}
+	return list
+}
+
+// ListUnnumbered is List for a reader that shows no ids. Number and Transaction are 0.
+func (r *Registry) ListUnnumbered() (list []Entry) {
+	for _, s := range r.states() {
+		list = append(list, s.Entry)
+	}
+	return list
+}
+
+// states returns those of the work that List shows.
+func (r *Registry) states() (shown []*state) {
 	all, now := r.All(), time.Now()
 	slices.SortFunc(all, func(a, b *Work) int { return a.begun.Compare(b.begun) })
 	states := make(map[*Work]*state, len(all))
@@ -43,25 +70,23 @@ func (r *Registry) List() []Entry {
 	for _, s := range states {
 		if t := states[s.transaction]; t != nil {
 			t.add(s)
+		} else {
+			s.transaction = nil // a cursor may outlast it
 		}
 	}
-	var list []Entry
 	for _, w := range all {
 		s := states[w]
 		if w.isHidden() && s.Holds == nil && !s.AwaitsLock() {
 			continue
 		}
-		s.Number, s.Order = r.numberOf(w), w.job.Ticket().Order
-		if states[s.transaction] != nil {
-			s.Transaction = r.numberOf(s.transaction)
-		}
+		s.Order = w.job.Ticket().Order
 		if s.AwaitsClient && !s.AwaitsLock() {
 			s.Waited = now.Sub(s.heard).Seconds()
 			s.Stalled = s.stallLimit > 0 && now.Sub(s.heard) >= s.stallLimit
 		}
-		list = append(list, s.Entry)
+		shown = append(shown, s)
 	}
-	return list
+	return shown
 }
 
 // HasStalledWithLocks reports whether w holds a lock, and may be Entry.Stalled. It is cheaper than
@@ -79,15 +104,15 @@ func (w *Work) awaitsClient() bool { return w.Kind == Transaction || w.clientCal
 // state is an Entry, and what List needs to complete it.
 type state struct {
 	Entry
-	transaction *Work
-	heard       time.Time
-	stallLimit  time.Duration
+	work, transaction *Work
+	heard             time.Time
+	stallLimit        time.Duration
 }
 
 func (w *Work) state(now time.Time) *state {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	s := &state{transaction: w.transaction, heard: w.heard, stallLimit: w.stallLimit}
+	s := &state{work: w, transaction: w.transaction, heard: w.heard, stallLimit: w.stallLimit}
 	s.Entry = Entry{
 		Client: w.Client.Addr, User: w.Client.User, ProcessID: w.Client.ProcessID,
 		Kind: w.Kind, Text: cmp.Or(w.lastText, w.Text), Seconds: now.Sub(w.begun).Seconds(),

@@ -86,15 +86,12 @@ func (l Lock) mode() string {
 // advisoryIDs returns the key of an advisory lock as pg_locks has it: in halves, and with the number
 // of its arguments.
 func advisoryIDs(key string) (classID, objID, objSubID int64) {
-	parts := strings.FieldsFunc(key, func(r rune) bool { return r != '-' && (r < '0' || r > '9') })
-	var numbers [2]int64
-	for i, part := range parts[:min(len(parts), 2)] {
-		numbers[i], _ = strconv.ParseInt(part, 10, 64) // the key was made of numbers
+	firstText, secondText, isPair := strings.Cut(key, ",")
+	first, _ := strconv.ParseInt(firstText, 10, 64) // 0 for a key that is no number
+	if second, _ := strconv.ParseInt(secondText, 10, 64); isPair {
+		return int64(uint32(first)), int64(uint32(second)), 2
 	}
-	if len(parts) == 2 {
-		return int64(uint32(numbers[0])), int64(uint32(numbers[1])), 2
-	}
-	return int64(uint32(numbers[0] >> 32)), int64(uint32(numbers[0])), 1
+	return int64(uint32(first >> 32)), int64(uint32(first)), 1
 }
 
 // blockingPIDs is pg_blocking_pids. As for PostgreSQL's prepared transactions, 0 stands for work

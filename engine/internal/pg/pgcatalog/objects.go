@@ -1,11 +1,9 @@
 package pgcatalog
 
 import (
-	"net"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
