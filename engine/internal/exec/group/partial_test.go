@@ -315,7 +315,7 @@ func TestPartsGiveWhatTheWholeGives(t *testing.T) {
 	}
 }
 
-func TestEachAggregateAloneInPlainParts(t *testing.T) {
+func TestEachAggregateAloneInParts(t *testing.T) {
 	tab, data := newTable(rand.New(rand.NewSource(7)), 300, 90)
 	for i, keys := range [][]string{{}, {"tinynull"}, {"overflow", "f"}} {
 		p := partings[2+i]
@@ -328,7 +328,7 @@ func TestEachAggregateAloneInPlainParts(t *testing.T) {
 	}
 }
 
-func TestLargestAndSmallestInPlainParts(t *testing.T) {
+func TestLargestAndSmallestInParts(t *testing.T) {
 	tab, data := newTable(rand.New(rand.NewSource(3)), 300, 90)
 	for i, keys := range [][]string{{}, {"tinynull"}, {"overflow", "f"}} {
 		p := partings[2+i]
@@ -361,7 +361,7 @@ func TestLongListsAreSerializedInPieces(t *testing.T) {
 	}
 }
 
-func TestSketchesOfManyValuesInPlainParts(t *testing.T) {
+func TestSketchesOfManyValuesInParts(t *testing.T) {
 	var rows [][]column.Value
 	for i := range 20000 {
 		rows = append(rows, []column.Value{column.IntValue(int64(i % 5)), column.IntValue(int64(i * 7 % 5000))})
@@ -382,7 +382,7 @@ func TestSketchesOfManyValuesInPlainParts(t *testing.T) {
 	}
 }
 
-func TestNoRowsInPlainParts(t *testing.T) {
+func TestNoRowsInParts(t *testing.T) {
 	tab, data := newTable(rand.New(rand.NewSource(9)), 40, 10)
 	all := everyAgg(tab)
 	for _, keys := range [][]string{{}, {"tinynull"}, {"plain"}} {
