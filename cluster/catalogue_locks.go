@@ -1,178 +1,136 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
-// lockTable has the locks that this node manages: on names that are being assigned to tables, and
-// on other exclusive operations; see Replacement.
-type lockTable struct {
-	mu  sync.Mutex
-	all map[string]*namedLock
+// acquire takes l, and records it for the work of ctx. Every named lock that this node takes for
+// itself passes here. node is the id of the manager, or "" if all nodes ask the same one.
+func (n *Node) acquire(ctx context.Context, l locks.Lock, node string, take activity.Take) (release func(), err error) {
+	locks.MustBeInOrder(ctx, l)
+	if activity.Of(ctx) == nil {
+		return take(ctx)
+	}
+	return activity.Acquire(ctx, n.describe(l, node), take)
 }
 
-// namedLock is a lock in a lockTable.
-type namedLock struct {
-	mu    ctxMutex
-	users int // the callers that hold the lock or wait for it
-	// sharers has a channel for each holder of the shared lock, which is closed at its release.
-	sharers map[chan struct{}]bool
+// describe returns l as users see it.
+func (n *Node) describe(l locks.Lock, node string) activity.Lock {
+	kind := l.Kind.Traits()
+	if kind.Subject == locks.OfTable {
+		l.Subject = cmp.Or(n.nameOf(l.Subject), l.Subject)
+	}
+	return activity.Lock{Kind: kind.Word, Subject: l.Subject, Node: node, Shared: l.Shared}
 }
 
-// lock waits for the lock on a name. The caller must call release.
-func (c *lockTable) lock(ctx context.Context, name string) (release func(), err error) {
-	c.mu.Lock()
-	one := c.enter(name)
-	c.mu.Unlock()
-	// While it waits for the present sharers, which may take long, new ones are let in.
-	err = c.awaitSharers(ctx, one)
-	if err == nil {
-		err = one.mu.lock(ctx)
-	}
-	if err != nil {
-		c.leave(name, one)
-		return nil, err
-	}
-	release = func() { one.mu.unlock(); c.leave(name, one) }
-	if err := c.awaitSharers(ctx, one); err != nil {
-		release()
-		return nil, err
-	}
-	return release, nil
-}
-
-// awaitSharers waits for those who share a lock now.
-func (c *lockTable) awaitSharers(ctx context.Context, one *namedLock) error {
-	c.mu.Lock()
-	sharers := slices.Collect(maps.Keys(one.sharers))
-	c.mu.Unlock()
-	for _, released := range sharers {
-		select {
-		case <-released:
-		case <-ctx.Done():
-			return ctx.Err()
+// scopeAt returns the argument node of acquire, for a lock that the member with an id manages. A
+// lock of the leader that is taken elsewhere excludes only those who ask that same member.
+func (n *Node) scopeAt(id string, l locks.Lock) string {
+	switch l.Kind.Traits().Manager {
+	case locks.OneMember:
+		return ""
+	case locks.Leader:
+		if n.isLeader(id) {
+			return ""
 		}
 	}
-	return nil
+	return id
 }
 
-// share is lock for any number of holders at a time.
-func (c *lockTable) share(ctx context.Context, name string) (release func(), err error) {
-	c.mu.Lock()
-	one := c.enter(name)
-	c.mu.Unlock()
-	if err := one.mu.lock(ctx); err != nil {
-		c.leave(name, one)
-		return nil, err
+// isLeader reports whether lockAtLeader would ask the member with an id.
+func (n *Node) isLeader(id string) bool {
+	if mode := n.logMode(); mode != replicatedLog {
+		return mode == localLog
 	}
-	defer one.mu.unlock()
-	released := make(chan struct{})
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if one.sharers == nil {
-		one.sharers = map[chan struct{}]bool{}
+	g, err := n.logGroup()
+	return err == nil && g.Status().Leader.ID == id
+}
+
+// leastRemoteWait is the shortest lock_timeout for a lock at another node, whose answer takes time
+// even if the lock is free.
+const leastRemoteWait = 200 * time.Millisecond
+
+// withTimeout makes take heed lock_timeout, if that applies to l.
+func withTimeout(l locks.Lock, least time.Duration, take activity.Take) activity.Take {
+	if !l.Kind.Traits().TimesOut {
+		return take
 	}
-	one.sharers[released] = true
-	return func() {
-		c.mu.Lock()
-		delete(one.sharers, released)
-		c.mu.Unlock()
-		close(released)
-		c.leave(name, one)
-	}, nil
+	return activity.WithTimeout(least, take)
 }
 
-// tryLock is lock, unless somebody else holds the lock or waits for it.
-func (c *lockTable) tryLock(name string) (release func(), free bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.all[name] != nil {
-		return nil, false
-	}
-	one := c.enter(name)
-	one.mu <- struct{}{}
-	return func() { one.mu.unlock(); c.leave(name, one) }, true
+// lockHere takes a lock that this node manages. The caller must call release.
+func (n *Node) lockHere(ctx context.Context, l locks.Lock) (release func(), err error) {
+	return n.lockHereAs(ctx, l, n.scopeAt(n.id, l))
 }
 
-// isHeld reports whether somebody holds the lock on a name, or waits for it.
-func (c *lockTable) isHeld(name string) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.all[name] != nil
-}
-
-// enter returns the lock of a name with one user more. c.mu must be held.
-func (c *lockTable) enter(name string) *namedLock {
-	one := c.all[name]
-	if one == nil {
-		if c.all == nil {
-			c.all = map[string]*namedLock{}
+// lockHereAs is lockHere with the argument node of acquire.
+func (n *Node) lockHereAs(ctx context.Context, l locks.Lock, node string) (release func(), err error) {
+	return n.acquire(ctx, l, node, func(ctx context.Context) (func(), error) {
+		if release, free := n.locks.TryLock(l); free { // however short the timeout is
+			return release, nil
 		}
-		one = &namedLock{mu: newCtxMutex()}
-		c.all[name] = one
-	}
-	one.users++
-	return one
+		return withTimeout(l, 0, func(ctx context.Context) (func(), error) { return n.locks.Lock(ctx, l) })(ctx)
+	})
 }
 
-func (c *lockTable) leave(name string, one *namedLock) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if one.users--; one.users == 0 {
-		delete(c.all, name)
+// tryLockHere is lockHere, unless somebody else holds the lock or waits for it.
+func (n *Node) tryLockHere(ctx context.Context, l locks.Lock) (release func(), free bool) {
+	release, free = n.locks.TryLock(l)
+	if w := activity.Of(ctx); free && w != nil {
+		release = w.Hold(n.describe(l, n.scopeAt(n.id, l)), release)
 	}
+	return release, free
 }
 
 // lockTimeout is how long a node waits for a sign of life from the manager of a lock.
 const lockTimeout = time.Second
 
-// lock takes the cluster-wide lock on a name, so that two nodes that see each other never assign it
-// at the same time. One of the members manages the lock of each name. If it does not answer, lock
-// returns anyway: then two tables may get the name, and one of them is renamed. The caller must
-// call release.
-func (n *Node) lock(ctx context.Context, name string) (release func(), err error) {
+// lockAtOneMember takes a lock at the member that its key chooses. So two nodes that see each other
+// never assign a name at the same time. If the member does not answer, it returns anyway: then two
+// tables may get the name, and one of them is renamed. The caller must call release.
+func (n *Node) lockAtOneMember(ctx context.Context, l locks.Lock) (release func(), err error) {
 	manager := n.Self() // a node that is leaving has no members
-	if managers := Rank(n.Members(), name); len(managers) > 0 {
+	if managers := Rank(n.Members(), l.Key()); len(managers) > 0 {
 		manager = managers[0]
 	}
-	release, _, err = n.lockAt(ctx, manager, name)
+	release, _, err = n.lockAt(ctx, manager, l)
 	return release, err
 }
 
-// lockAt takes a lock that a member manages. granted is false if the member does not answer. The
-// caller must call release.
-func (n *Node) lockAt(ctx context.Context, m Member, name string) (release func(), granted bool, err error) {
+// lockAt takes a lock that a member manages. granted is false if the member does not answer, though
+// it may still grant the lock later. The caller must call release.
+func (n *Node) lockAt(ctx context.Context, m Member, l locks.Lock) (release func(), granted bool, err error) {
 	if m.ID == n.id {
-		release, err := n.locks.lock(ctx, name)
+		release, err := n.lockHere(ctx, l)
 		return release, err == nil, err
 	}
-	claim := n.startClaim(ctx, m.ID, kindClaim, name+holderSeparator+n.id)
-	release = claim.release
-	silent := time.NewTimer(lockTimeout)
-	defer silent.Stop()
-	for range 2 { // one answer comes at once, the other when the name is free
-		select {
-		case <-claim.answers:
-			silent.Stop()
-		case <-claim.done:
-			return release, false, nil
-		case <-silent.C:
-			return release, false, nil
-		case <-ctx.Done():
-			release()
-			return nil, false, context.Cause(ctx)
+	release, err = n.acquire(ctx, l, n.scopeAt(m.ID, l), func(ctx context.Context) (_ func(), err error) {
+		c := n.startClaim(ctx, m.ID, kindClaim, l)
+		silent := time.NewTimer(lockTimeout)
+		defer silent.Stop()
+		// One answer comes at once, the other when the lock is free.
+		if granted, err = c.awaitAnswer(ctx, silent.C); !granted {
+			return c.release, err
 		}
+		return withTimeout(l, leastRemoteWait, func(ctx context.Context) (_ func(), err error) {
+			granted, err = c.awaitAnswer(ctx, nil)
+			return c.release, err
+		})(ctx)
+	})
+	if err != nil {
+		return nil, false, err
 	}
-	return release, true, nil
+	return release, granted, nil
 }
 
 // claim is a request for a lock at another node, which holds the lock while the request runs.
@@ -183,7 +141,8 @@ type claim struct {
 	cancel  context.CancelFunc
 }
 
-func (n *Node) startClaim(ctx context.Context, node, kind, request string) *claim {
+func (n *Node) startClaim(ctx context.Context, node, kind string, l locks.Lock) *claim {
+	request := l.Key() + holderSeparator + n.id
 	ctx, cancel := context.WithCancel(ctx)
 	c := &claim{answers: make(chan []byte), done: make(chan struct{}), cancel: cancel}
 	task.Go(new(sync.WaitGroup), func() error {
@@ -206,28 +165,33 @@ func (c *claim) release() {
 	<-c.done
 }
 
-// heldLocks are locks that are released together.
-type heldLocks []func()
-
-func (h *heldLocks) add(release func()) { *h = append(*h, release) }
-
-// release releases the locks, the last one first.
-func (h *heldLocks) release() {
-	for _, release := range slices.Backward(*h) {
-		release()
+// awaitAnswer reports whether an answer comes before the request ends or silent fires. After an
+// error c is released.
+func (c *claim) awaitAnswer(ctx context.Context, silent <-chan time.Time) (bool, error) {
+	select {
+	case <-c.answers:
+		return true, nil
+	case <-c.done:
+	case <-silent:
+	case <-ctx.Done():
 	}
-	*h = nil
+	err := locks.Interrupted(ctx)
+	if err != nil {
+		c.release()
+	}
+	return false, err
 }
 
 // lockMembers takes a lock on each of some members, in their order, and adds it to held, also if it
 // fails at a later member. The error is ErrUnavailable if one does not answer.
-func (n *Node) lockMembers(ctx context.Context, held *heldLocks, members []Member, name string) error {
+func (n *Node) lockMembers(ctx context.Context, held *locks.Holder, members []Member, l locks.Lock) error {
+	ctx = held.Context(ctx)
 	for _, m := range members {
-		release, granted, err := n.lockAt(ctx, m, name)
+		release, granted, err := n.lockAt(ctx, m, l)
 		if err != nil {
 			return err
 		}
-		held.add(release)
+		held.Add(l, release)
 		if !granted {
 			return atMember(m, fmt.Errorf("%w: it does not answer", ErrUnavailable))
 		}
@@ -235,18 +199,18 @@ func (n *Node) lockMembers(ctx context.Context, held *heldLocks, members []Membe
 	return nil
 }
 
-// holderSeparator follows the name in the request for a lock, before the id of the node that wants
+// holderSeparator follows the key in the request for a lock, before the id of the node that wants
 // it.
 const holderSeparator = "\xfe"
 
 // serveLock holds a lock for another node, until that releases it by ending ctx, or cannot be
 // reached. The connection of a node that is cut off would end much later.
 func (n *Node) serveLock(ctx context.Context, request string, out func([]byte) error) error {
-	name, holder, _ := strings.Cut(request, holderSeparator)
+	key, holder, _ := strings.Cut(request, holderSeparator)
 	if err := out([]byte{0}); err != nil {
 		return err
 	}
-	release, err := n.locks.lock(ctx, name)
+	release, err := n.locks.Lock(ctx, locks.Parse(key))
 	if err != nil {
 		return err
 	}

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/eau2db/eau2/cluster/internal/locks"
 )
 
 // Nodes that give a name at the same time do it one after the other, so each table that is replaced
@@ -41,15 +43,15 @@ func TestALockWaitsForItsHolder(t *testing.T) {
 	m := startMesh(t, 3, 1, false)
 	for i := range 10 {
 		name := fmt.Sprint("t", i)
-		release, err := m.nodes[i%3].lock(t.Context(), name)
+		release, err := m.nodes[i%3].lockAtOneMember(t.Context(), locks.Name.Of(name))
 		must(t, err)
 		short, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
-		if _, err := m.nodes[(i+1)%3].lock(short, name); err == nil {
+		if _, err := m.nodes[(i+1)%3].lockAtOneMember(short, locks.Name.Of(name)); err == nil {
 			t.Errorf("two nodes claim %s", name)
 		}
 		cancel()
 		release()
-		again, err := m.nodes[(i+2)%3].lock(t.Context(), name)
+		again, err := m.nodes[(i+2)%3].lockAtOneMember(t.Context(), locks.Name.Of(name))
 		must(t, err)
 		again()
 	}
@@ -89,7 +91,7 @@ func (panickingNetwork) Fetch(context.Context, string, string, []byte, func([]by
 
 func TestAPanicInALockRequestGrantsNothing(t *testing.T) {
 	n := &Node{id: "self", net: panickingNetwork{}}
-	release, granted, err := n.lockAt(t.Context(), Member{ID: "other"}, "t")
+	release, granted, err := n.lockAt(t.Context(), Member{ID: "other"}, locks.Name.Of("t"))
 	must(t, err)
 	release()
 	if granted {

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/names"
@@ -54,11 +55,13 @@ func (n *Node) confirmProvisional(ctx context.Context) error {
 	if changes, _ := n.provisionalChanges(); changes == nil || n.reader != nil {
 		return nil
 	}
-	release, err := n.lockAtLeader(ctx, lockNaming, "")
+	l := locks.Naming.Of("")
+	release, err := n.lockAtLeader(ctx, l)
 	if err != nil {
 		return err
 	}
 	defer release()
+	ctx = locks.Holding(ctx, l)
 	var limit task.RestartLimit
 	for {
 		pulled, _ := n.provisionalChanges()

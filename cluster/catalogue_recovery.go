@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/system/task"
@@ -119,19 +120,19 @@ func (n *Node) recoverLate(ctx context.Context, own bool) error {
 // inherits reports whether this node recovers a segment in place of its absent maker. Only one node
 // may, because a lock at another is not always granted, and the rows would be copied twice.
 func (n *Node) inherits(e Entry) bool {
-	heirs := Rank(n.Members(), lockRecovering+e.Of)
+	heirs := Rank(n.Members(), locks.Recovering.Of(e.Of).Key())
 	return !n.isMember(e.Made.Node) && len(heirs) > 0 && heirs[0].ID == n.id
 }
 
 // recoverSegment copies the late rows of a segment, and then marks it. If the node ends in between,
 // they are copied again.
 func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
-	unlock, err := n.locks.lock(ctx, lockRecovering+e.ID) // against this node's other goroutines
+	unlock, err := n.lockHere(ctx, locks.RecoveringSegment.Of(e.ID)) // against this node's other goroutines
 	if err != nil {
 		return err
 	}
 	defer unlock()
-	release, err := n.lock(ctx, lockRecovering+table.ID) // only one node may make the table
+	release, err := n.lockAtOneMember(ctx, locks.Recovering.Of(table.ID)) // only one node may make the table
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
@@ -31,29 +32,13 @@ type Replacement struct {
 	holds   bool   // others wait before they append
 	inTx    bool   // a transaction holds the locks, and checks for appends at its commit
 	ownTx   *Tx    // nil unless r has begun it; see Node.touchesHistory
-	locks   heldLocks
+	locks   locks.Holder
 
 	// For commitCopy:
 	check  func() error // is called when the others wait; may be nil
 	sealed bool         // the new table cannot take later rows
 	made   string       // the id of the new table, once it has been announced
 }
-
-// Prefixes of locks. They cannot clash with names of tables, which are UTF-8.
-const (
-	lockReplacing  = "\xffreplacing " // the write lock of the table with the name
-	lockCompacting = "\xffmerging "   // held while small segments are merged
-	lockAppending  = "\xffappending " // held while a segment is published
-	lockSchema     = "\xffschema "    // shared by the statements that append; see Node.ShareSchema
-
-	lockCommitting  = "\xffcommitting "  // held while a record for the table is built and committed
-	lockSuperseding = "\xffsuperseding " // held by a Replacement; shared as lockDeferring is
-
-	lockChanging   = "\xffchanging "   // held while a transaction of this node has the write lock
-	lockNaming     = "\xffnaming "     // held to catch up with a table, or by confirmProvisional
-	lockRecovering = "\xffrecovering " // the late rows of a superseded table, whose id follows
-	lockRewriting  = "\xffrewriting "  // chunks of a table in the log, whose id follows
-)
 
 // Replacing starts a Replacement. Only one at a time runs for a name, and the table's segments are
 // not merged meanwhile. The caller must call End.
@@ -79,9 +64,9 @@ func (n *Node) ReplacingWith(ctx context.Context, name string, o TableOptions) (
 }
 
 // begin takes the locks of a Replacement outside a transaction. It excludes the transactions that
-// append by another lock than lockDeferring, so that a Drop need not wait.
+// append by another lock than locks.Deferring, so that a Drop need not wait.
 func (r *Replacement) begin(ctx context.Context) error {
-	if err := r.node.holdAppends(ctx, &r.locks, lockSuperseding, r.name); err != nil {
+	if err := r.node.holdAppends(ctx, &r.locks, locks.Superseding.Of(r.name)); err != nil {
 		return err
 	}
 	if err := r.lock(ctx); err != nil {
@@ -90,22 +75,21 @@ func (r *Replacement) begin(ctx context.Context) error {
 	if r.node.touchesHistory(Entry{Name: r.name, Replaces: anyTable}, r.options) {
 		return r.beginTx(ctx)
 	}
-	return r.hold(ctx, lockCompacting)
+	return r.hold(ctx, locks.Compacting)
 }
 
 // lock takes the write lock: at the leader, or without one among the members.
 func (r *Replacement) lock(ctx context.Context) error {
+	l := locks.Replacing.Of(r.name)
 	if r.node.replicatesLog() {
-		var held heldLocks
-		r.locks.add(held.release)
-		if err := r.node.lockForWriting(ctx, &held, r.name); !errors.Is(err, ErrNoMajority) {
+		if err := r.node.lockForWriting(ctx, &r.locks, r.name); !errors.Is(err, ErrNoMajority) {
 			return err
 		}
-		held.release()
+		r.locks.Unlock(l)
 	}
-	release, err := r.node.lock(ctx, lockReplacing+r.name)
+	release, err := r.node.lockAtOneMember(r.locks.Context(ctx), l)
 	if err == nil {
-		r.locks.add(release)
+		r.locks.Add(l, release)
 	}
 	return err
 }
@@ -116,7 +100,7 @@ func (r *Replacement) Hold(ctx context.Context) error {
 		return nil
 	}
 	r.holds = true
-	return failTable("replace", r.name, r.hold(ctx, lockAppending))
+	return failTable("replace", r.name, r.hold(ctx, locks.Appending))
 }
 
 // HoldSchema is Hold for a new table that may have another definition. It first waits for the
@@ -125,15 +109,15 @@ func (r *Replacement) HoldSchema(ctx context.Context) error {
 	if r.holds {
 		return nil
 	}
-	if err := r.hold(ctx, lockSchema); err != nil {
+	if err := r.hold(ctx, locks.Schema); err != nil {
 		return failTable("replace", r.name, err)
 	}
 	return r.Hold(ctx)
 }
 
 // hold takes a lock of the table on all members, until End.
-func (r *Replacement) hold(ctx context.Context, kind string) error {
-	return r.node.lockMembers(ctx, &r.locks, r.node.Members(), kind+r.name)
+func (r *Replacement) hold(ctx context.Context, kind locks.Kind) error {
+	return r.node.lockMembers(ctx, &r.locks, r.node.Members(), kind.Of(r.name))
 }
 
 // Read says that the new table is made from t, a version of the old one.
@@ -244,4 +228,9 @@ func (r *Replacement) commitCopy(ctx context.Context, t *Table) error {
 }
 
 // End lets others go on.
-func (r *Replacement) End() { r.locks.release() }
+func (r *Replacement) End() {
+	if r.ownTx != nil {
+		r.ownTx.Rollback()
+	}
+	r.locks.Release()
+}

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/system/schedule"
@@ -50,12 +51,13 @@ func (n *Node) mergeLimit() int64 {
 
 // compact merges some segments of the table with the id of, if that is due.
 func (n *Node) compact(ctx context.Context, of string) (merged bool, err error) {
-	release, free := n.locks.tryLock(lockCompacting + n.nameOf(of))
+	l := locks.Compacting.Of(n.nameOf(of))
+	release, free := n.tryLockHere(ctx, l)
 	if !free {
 		return false, nil
 	}
 	defer release()
-	ctx, cancel := context.WithTimeout(ctx, compactionTimeout)
+	ctx, cancel := context.WithTimeout(locks.Holding(ctx, l), compactionTimeout)
 	defer cancel()
 	table, all := n.mergeInputs(ctx, of)
 	if table == nil {
@@ -143,7 +145,7 @@ func (n *Node) splitAtSnapshots(of string, all []mergeInput) (groups [][]mergeIn
 		})
 		ends = append(ends, end)
 		name := n.catalogue.name(of)
-		if tx.locks[lockReplacing+name] != nil || tx.mode == localLog && tx.hasLocked(name) {
+		if tx.locks.Has(locks.Replacing.Of(name)) || tx.mode == localLog && tx.hasLocked(name) {
 			first = max(first, end)
 		}
 		tx.mu.Unlock()

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/system/task"
 )
@@ -117,7 +118,7 @@ func (b *sortBackoff) fail(took time.Duration) (retries bool) {
 	return b.failures < rewriteAttempts
 }
 
-// isSortDue reports whether sortNext has work for t. lockRewriting must be held.
+// isSortDue reports whether sortNext has work for t. locks.Rewriting must be held.
 func (n *Node) isSortDue(t *Table) bool {
 	if !t.Logged() || !n.canSort(t.definition()) || n.LogStatus().Role != RoleLeader {
 		return false
@@ -131,7 +132,7 @@ func (n *Node) isSortDue(t *Table) bool {
 // sortNext is a turn of the sorter. It sorts a run of the table with an id, or adopts the segments
 // that the next one needs.
 func (n *Node) sortNext(ctx context.Context, id string) (done bool, err error) {
-	release, err := n.locks.lock(ctx, lockRewriting+id)
+	release, err := n.lockHere(ctx, locks.Rewriting.Of(id))
 	if err != nil {
 		return false, err
 	}

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/system/task"
@@ -55,7 +56,7 @@ func (n *Node) rewriteTable(ctx context.Context, name string) error {
 	} else if !now.needsVacuum(name) {
 		return nil
 	}
-	release, err := n.lockAtLeader(ctx, lockRewriting, id) // a compaction may have copied deleted rows
+	release, err := n.lockAtLeader(ctx, locks.Rewriting.Of(id)) // a compaction may have copied deleted rows
 	if err != nil {
 		return err
 	}

@@ -180,37 +180,42 @@
 //
 // # Locks
 //
-// A goroutine takes locks from the top of this table to its bottom. Those above Node.commits, and
-// lockNaming, are keys in the lockTable of the node that manages them. A node alone manages all.
+// A goroutine takes locks from the top of this table to its bottom. Those with a subject are the
+// kinds of package cluster/internal/locks. A node alone manages all of them.
 //
-//	lock            of        managed by  held
-//	lockRecovering  segment   this node   while its late rows are copied
-//	lockRecovering  table     one member  likewise
-//	lockRewriting   table     leader      by Vacuum, and by the compaction of a table in the log
-//	lockSuperseding name      each node   shared by its appending transactions; by a Replacement
-//	lockDeferring   name      each node   shared by its appending transactions; by a new definition
-//	lockChanging    name      each node   by its transactions; by Drop and Rename on all nodes
-//	lockReplacing   name      leader      by a transaction or a Replacement: the write lock
-//	lockCompacting  name      each node   by its merges; by a Replacement on all nodes
-//	lockSchema      name      each node   shared by its appends; by a new definition on all nodes
-//	lockAppending   name      each node   to publish a segment; to stop appends on all nodes
-//	lockCommitting  name      leader      while a record is built and committed: the commit lock
-//	the bare name   name      one member  while the name is given or freed (Node.lock)
-//	lockGuarding    cluster   leader      from the check of a Guard to the commit
-//	Node.commits    node                  while a new table, segment or name is announced
-//	lockNaming      name, ""  leader      to catch up with a table; to confirm provisional changes
-//	Node.change     node                  while the catalogue changes, on disk and in memory
-//	Node.mu         node                  for the catalogue and the tables in memory
-//	Tx.mu, retention.mu                   for the fields of their structs
+//	lock               word              of       managed by  held
+//	RecoveringSegment  segment recovery  piece    each node   while its late rows are copied
+//	Recovering         recovery          table    one member  likewise
+//	Rewriting          rewrite           table    leader      by Vacuum; by compaction in the log
+//	Superseding        replace           name     each node   shared by appending transactions; by a Replacement
+//	Deferring          insert            name     each node   shared by appending transactions; by a new definition
+//	Changing           change            name     each node   by its transactions; by Drop and Rename on all nodes
+//	Replacing          write             name     leader      by a transaction or a Replacement: the write lock
+//	Compacting         merge             name     each node   by its merges; by a Replacement on all nodes
+//	Schema             schema            name     each node   shared by its appends; by a new definition on all nodes
+//	Appending          append            name     each node   to publish a segment; to stop appends on all nodes
+//	Committing         commit            name     leader      while a record is built and committed: the commit lock
+//	Name               name              name     one member  while the name is given or freed
+//	Guarding           catalogue         cluster  leader      from the check of a Guard to the commit
+//	Node.commits                                              while a new table, segment or name is announced
+//	Naming             catch-up          name     leader      to catch up with a table; of "", to confirm changes
+//	Storing            store             piece    each node   shared while it is received; while it is copied
+//	Node.change                                               while the catalogue changes, on disk and in memory
+//	Node.mu                                                   for the catalogue and the tables in memory
+//	Tx.mu, retention.mu                                       for the fields of their structs
 //
-// Without a majority, one member or this node manages lockReplacing. Without a log, lockEverywhere
-// stands for it and lockCompacting on all nodes. Locks on all nodes are taken in the order of the
-// members. There are three exceptions to the order:
+// Without a majority, one member or this node manages Replacing. Without a log, a change takes it
+// and Compacting on all nodes. Locks on all nodes are taken in the order of the members. Tests
+// check the order of the kinds, which has three exceptions:
 //
 //   - A transaction locks tables as its statements come, and gives up after deadlockTimeout.
-//   - On a node alone it waits for lockCompacting last. A merge takes no other named lock.
-//   - Without a log it takes its own node's lockCommitting before lockAppending. Its write lock
-//     on all nodes keeps out those who take them in the other order.
+//   - On a node alone it waits for Compacting last. A merge takes no other named lock.
+//   - Without a log it takes its own node's Committing before Appending. Its write lock on all
+//     nodes keeps out those who take them in the other order.
+//
+// Node.acquire records each named lock under its word, for the work in the context of the caller
+// (package activity). The manager records nothing. The lock_timeout of that work ends the waits for
+// the kinds from Rewriting to Committing, which all come before a commit.
 //
 // A storage.Directory has its own locks, which come after Node.change: that of the log, of the
 // reserve, and of the Directory. Package replicate holds its group.mu while it writes the log.

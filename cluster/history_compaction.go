@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
@@ -70,7 +71,7 @@ func (n *Node) historyIsDue(id string) bool {
 
 // mergeFormerChunks merges or bundles some, if that is due.
 func (n *Node) mergeFormerChunks(ctx context.Context, id string) (merged bool, err error) {
-	release, free := n.locks.tryLock(lockRewriting + id)
+	release, free := n.tryLockHere(ctx, locks.Rewriting.Of(id))
 	if !free {
 		return false, nil
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
@@ -67,14 +68,15 @@ func (n *Node) thinHistory(ctx context.Context, id string) error {
 func (n *Node) trimHistory(ctx context.Context, id string, trim func(*storage.History) *storage.History) error {
 	waiting, cancel := context.WithTimeout(ctx, deadlockTimeout)
 	defer cancel()
-	release, err := n.lockAtLeader(waiting, lockReplacing, n.nameOf(id))
+	l := locks.Replacing.Of(n.nameOf(id))
+	release, err := n.lockAtLeader(waiting, l)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 		return fmt.Errorf("%w: a transaction has held the table for more than %v", ErrConflict, deadlockTimeout)
 	} else if err != nil {
 		return err
 	}
 	defer release()
-	return n.commitRevision(ctx, n.logMode(), id, true, nil, func() (record, error) {
+	return n.commitRevision(locks.Holding(ctx, l), n.logMode(), id, true, nil, func() (record, error) {
 		old := n.logged(id)
 		if storage.HistoryOf(old).Len() == 0 {
 			return record{}, nil

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/internal/tables/timetravel"
@@ -91,7 +92,7 @@ func (m *historyModel) step(n *Node) {
 }
 
 func (m *historyModel) startCompaction(n *Node) (commit func()) {
-	release, err := n.lockAtLeader(m.Context(), lockRewriting, n.Snapshot().ids.Get("t"))
+	release, err := n.lockAtLeader(m.Context(), locks.Rewriting.Of(n.Snapshot().ids.Get("t")))
 	must(m, err)
 	t, err := n.Table(m.Context(), "t")
 	must(m, err)

@@ -67,8 +67,7 @@ func (tx *Tx) createAndCommit(ctx context.Context, w *Writer, p *Table) error {
 
 // beginTx makes r use a transaction of its own instead of the locks that it has.
 func (r *Replacement) beginTx(ctx context.Context) error {
-	r.locks.release()
+	r.locks.Release()
 	r.ownTx, r.holds, r.inTx = r.node.Begin(), true, true
-	r.locks.add(r.ownTx.Rollback)
 	return r.ownTx.LockSchema(ctx, r.name)
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/names"
@@ -84,7 +85,7 @@ func (n *Node) commitRevision(
 	ctx context.Context, mode logMode, id string, keepsOrder bool, pieces map[string]*stored, build func() (record, error),
 ) error {
 	name := n.nameOf(id)
-	release, err := n.lockAtLeader(ctx, lockCommitting, name)
+	release, err := n.lockAtLeader(ctx, locks.Committing.Of(name))
 	if err != nil {
 		return err
 	}
@@ -167,7 +168,7 @@ func (n *Node) catchUpWithName(ctx context.Context, name string) error {
 		return n.confirmIfPossible(ctx)
 	}
 	before := n.Snapshot()
-	release, err := n.lockAtLeader(ctx, lockNaming, name)
+	release, err := n.lockAtLeader(ctx, locks.Naming.Of(name))
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 )
@@ -24,7 +25,7 @@ const (
 
 // compactLogged rewrites some chunks of the table with an id, if it is in the log and that is due.
 func (n *Node) compactLogged(ctx context.Context, id string) (done bool, err error) {
-	release, free := n.locks.tryLock(lockRewriting + id)
+	release, free := n.tryLockHere(ctx, locks.Rewriting.Of(id))
 	if !free {
 		return false, nil
 	}
@@ -82,8 +83,8 @@ func (n *Node) commitRewritten(ctx context.Context, t *Table, r *rewritten) erro
 	if isOptional {
 		defer time.AfterFunc(mergePatience, cancel).Stop()
 	}
-	release, err := n.lockAtLeader(waiting, lockReplacing, t.name)
-	isReplacement := n.locks.isHeld(lockCompacting + t.name) // that would have to start again
+	release, err := n.lockAtLeader(waiting, locks.Replacing.Of(t.name))
+	isReplacement := n.locks.IsHeld(locks.Compacting.Of(t.name)) // that would have to start again
 	if err != nil && isOptional && !isReplacement && ctx.Err() == nil {
 		release, err = func() {}, nil
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/names"
@@ -36,17 +37,19 @@ func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
 			return err
 		}
 	}
-	var newNames heldLocks
-	defer newNames.release()
+	var newNames locks.Holder
+	defer newNames.Release()
+	ctx = newNames.Context(ctx)
 	if err := tx.lockNewNames(ctx, &newNames); err != nil {
 		return err
 	}
 	pieces := tx.takeUsedPieces()
 	err = n.withReplicas(ctx, mode, pieces, func() error {
-		defer tx.guard.held.release()
+		defer tx.guard.held.Release()
 		if err := tx.guard.check(ctx, n); err != nil {
 			return err
 		}
+		ctx := tx.guard.held.Context(ctx)
 		return tx.propose(ctx, mode, pieces, func() (record, error) { return tx.record(mode, notes, effects) })
 	})
 	for _, s := range pieces {
@@ -94,13 +97,14 @@ func (tx *Tx) prepare(ctx context.Context) (effects map[string]storage.Effect, e
 
 // lockAppendCommit takes the locks with which an append commits, and moves its snapshot forward.
 func (tx *Tx) lockAppendCommit(ctx context.Context, name string) error {
-	if tx.holds(lockCommitting + name) { // see lockForWriter
+	if tx.locks.Has(locks.Committing.Of(name)) { // see lockForWriter
 		return nil
 	}
 	if err := tx.node.settleNames(ctx); err != nil {
 		return err
 	}
-	return tx.acquire(ctx, name, sharing+lockSchema, lockCommitting) // takeDeferredLock may have failed
+	// The schema is no longer shared if takeDeferredLock has failed.
+	return tx.acquire(ctx, locks.Schema.Shared(name), locks.Committing.Of(name))
 }
 
 // lockCommits keeps the tails of the tables that tx has changed as they are. All commits take these
@@ -110,12 +114,12 @@ func (tx *Tx) lockCommits(ctx context.Context) error {
 	for name, c := range now.changed.All() {
 		id := now.ids.Get(name)
 		if id != "" && names.Table.Has(name) && TakesAppends(cmp.Or(now.logged.Get(id), &storage.TableState{}).Schema) {
-			if err := tx.hold(ctx, lockCommitting, name); err != nil {
+			if err := tx.hold(ctx, locks.Committing.Of(name)); err != nil {
 				return err
 			}
 		}
 		if c != nil && now.isRedefined(c) && tx.begin() == localLog && tx.HasTail(name) { // the commit adopts its segments
-			if err := tx.hold(ctx, lockCompacting, now.nameOf(c.ID)); err != nil {
+			if err := tx.hold(ctx, locks.Compacting.Of(now.nameOf(c.ID))); err != nil {
 				return err
 			}
 		}
@@ -147,17 +151,18 @@ func (tx *Tx) propose(ctx context.Context, mode logMode, pieces map[string]*stor
 }
 
 // lockNewNames keeps entries from taking the names that tx gives or frees.
-func (tx *Tx) lockNewNames(ctx context.Context, held *heldLocks) error {
+func (tx *Tx) lockNewNames(ctx context.Context, held *locks.Holder) error {
 	n, now := tx.node, tx.snapshot()
 	for name, c := range now.changed.All() {
 		if n.net == nil || c != nil && c.ID == now.ids.Get(name) {
 			continue
 		}
-		release, err := n.lock(ctx, name)
+		l := locks.Name.Of(name)
+		release, err := n.lockAtOneMember(ctx, l)
 		if err != nil {
 			return err
 		}
-		held.add(release)
+		held.Add(l, release)
 		if err := n.pinNamesakes(ctx, name); err != nil {
 			return err
 		}

@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/cluster/internal/consensus"
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/column"
@@ -95,10 +96,10 @@ type Node struct {
 	sorter        compactor // sorts take long, and appends may wait for merges
 	retention     retention
 	activity      activity.Registry
-	copying       ctxMutex   // held by a repair, and by copyLoneReplicas
-	commits       ctxMutex   // serializes commits and renames in a cluster
-	locks         lockTable  // the locks that this node manages, for other nodes too
-	change        sync.Mutex // held while the catalogue is changed, on disk and in memory
+	copying       ctxMutex    // held by a repair, and by copyLoneReplicas
+	commits       ctxMutex    // serializes commits and renames in a cluster
+	locks         locks.Table // the locks that this node manages, for other nodes too
+	change        sync.Mutex  // held while the catalogue is changed, on disk and in memory
 	mu            sync.RWMutex
 	catalogue     catalogue
 	arrivals      arrivals
@@ -413,6 +414,9 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 			return nil, err
 		}
 		defer release()
+		ctx = locks.Holding(ctx, locks.Appending.Of(w.name))
+	} else if w.replacement != nil {
+		ctx = w.replacement.locks.Context(ctx)
 	}
 	e := w.entry
 	e.ID = s.id

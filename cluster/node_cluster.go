@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/consensus"
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
@@ -78,11 +79,12 @@ func (n *Node) stampEntry(e Entry) Entry {
 // announce makes a new table or segment known to all live nodes. After an error no node has it.
 func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copies int) (*Table, error) {
 	if e.Of == "" {
-		release, err := n.lock(ctx, e.Name)
+		release, err := n.lockAtOneMember(ctx, locks.Name.Of(e.Name))
 		if err != nil {
 			return nil, err
 		}
 		defer release()
+		ctx = locks.Holding(ctx, locks.Name.Of(e.Name))
 	}
 	if err := n.commits.lock(ctx); err != nil {
 		return nil, err

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/diskhealth"
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/system/task"
@@ -185,7 +186,7 @@ func (n *Node) awaitDisk(ctx context.Context) error {
 			return sqlstate.Errorf(sqlstate.CannotConnectNow, "this node takes no writes, because %w; ask another", errDiskHangs)
 		}
 	}
-	return ctx.Err()
+	return locks.Interrupted(ctx)
 }
 
 // isLeftOut reports whether the others go on without this node. They do not if most disks hang.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
@@ -19,50 +20,53 @@ func (n *Node) drop(ctx context.Context, name string) error {
 	if tx := n.txOf(ctx); tx != nil {
 		return tx.drop(ctx, name)
 	}
-	release, err := n.awaitTransactions(ctx, name)
-	if err != nil {
+	var held locks.Holder
+	defer held.Release()
+	ctx = held.Context(ctx)
+	if err := n.awaitTransactions(ctx, &held, name); err != nil {
 		return err
 	}
-	defer release()
 	return n.dropLocked(ctx, name)
 }
 
 // awaitTransactions waits for the transactions that have locked a table, on all members that
-// answer. Further ones wait until release is called.
-func (n *Node) awaitTransactions(ctx context.Context, name string) (release func(), err error) {
-	var locks heldLocks
-	for _, m := range n.Members() {
-		for _, kind := range []string{lockDeferring, lockChanging} {
-			release, granted, err := n.lockAt(ctx, m, kind+name)
+// answer. Further ones wait for held.
+func (n *Node) awaitTransactions(ctx context.Context, held *locks.Holder, name string) error {
+	members := n.Members()
+	for _, l := range []locks.Lock{locks.Deferring.Of(name), locks.Changing.Of(name)} {
+		var answering []Member
+		for _, m := range members {
+			release, granted, err := n.lockAt(ctx, m, l)
 			if err != nil {
-				locks.release()
-				return nil, err
+				return err
 			}
-			locks.add(release)
-			if !granted {
-				break
+			held.Add(l, release)
+			if granted {
+				answering = append(answering, m)
 			}
 		}
+		members = answering
 	}
-	return locks.release, nil
+	return nil
 }
 
 // holdName waits for a replacement that is committing in a cluster, which would bring back the name
-// of a table that is dropped or renamed.
-func (n *Node) holdName(ctx context.Context, name string) (release func(), err error) {
+// of a table that is dropped or renamed. Further ones wait for held.
+func (n *Node) holdName(ctx context.Context, held *locks.Holder, name string) error {
 	if n.net == nil {
-		return func() {}, nil
+		return nil
 	}
-	return n.locks.lock(ctx, lockAppending+name)
+	return n.lockMembers(ctx, held, []Member{{ID: n.id}}, locks.Appending.Of(name))
 }
 
-// dropLocked is drop outside a transaction, for the holder of lockChanging.
+// dropLocked is drop outside a transaction, for the holder of locks.Changing.
 func (n *Node) dropLocked(ctx context.Context, name string) error {
-	release, err := n.holdName(ctx, name)
-	if err != nil {
+	var held locks.Holder
+	defer held.Release()
+	ctx = held.Context(ctx)
+	if err := n.holdName(ctx, &held, name); err != nil {
 		return err
 	}
-	defer release()
 	var id string
 	way, err := n.changeName(ctx, opDrop, name, func(mode logMode, now nameIndex) ([]storage.Edit, error) {
 		id = now.ids.Get(name)
@@ -142,31 +146,31 @@ func (n *Node) rename(ctx context.Context, from, to string) error {
 	if tx := n.txOf(ctx); tx != nil {
 		return tx.rename(ctx, from, to)
 	}
-	release, err := n.awaitTransactions(ctx, from)
-	if err != nil {
+	var held locks.Holder
+	defer held.Release()
+	ctx = held.Context(ctx)
+	if err := n.awaitTransactions(ctx, &held, from); err != nil {
 		return err
 	}
-	defer release()
-	var appends heldLocks
-	defer appends.release()
-	if err := n.holdAppends(ctx, &appends, lockSchema, from); err != nil {
+	if err := n.holdAppends(ctx, &held, locks.Schema.Of(from)); err != nil {
 		return err
 	}
 	return n.renameLocked(ctx, from, to)
 }
 
-// renameLocked is rename outside a transaction, for the holder of lockChanging.
+// renameLocked is rename outside a transaction, for the holder of locks.Changing.
 func (n *Node) renameLocked(ctx context.Context, from, to string) error {
-	release, err := n.holdName(ctx, from)
+	var held locks.Holder
+	defer held.Release()
+	ctx = held.Context(ctx)
+	if err := n.holdName(ctx, &held, from); err != nil {
+		return err
+	}
+	release, err := n.lockAtOneMember(ctx, locks.Name.Of(to))
 	if err != nil {
 		return err
 	}
-	defer release()
-	unlock, err := n.lock(ctx, to)
-	if err != nil {
-		return err
-	}
-	defer unlock()
+	held.Add(locks.Name.Of(to), release)
 	way, err := n.changeName(ctx, opRename, from, func(_ logMode, now nameIndex) ([]storage.Edit, error) {
 		e, s, err := n.renamedEntry(ctx, from, to)
 		if err != nil {

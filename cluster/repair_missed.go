@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -13,10 +14,6 @@ import (
 
 // missedRetry is the pause after which it tries again: an entry may come before its node answers.
 const missedRetry = 500 * time.Millisecond
-
-// lockStoring precedes the id of a piece. A node that was paused may still be receiving that when
-// the entry comes, and a copy would write the same files.
-const lockStoring = "\xffstoring "
 
 // noteMissed notes a piece that was not prepared here. n.mu must be held.
 func (n *Node) noteMissed(id string) {
@@ -51,7 +48,8 @@ func (r *repairer) copyLoneReplicas(id string) error {
 	}
 	defer r.node.copying.unlock()
 	n := r.node
-	release, free := n.locks.tryLock(lockStoring + id)
+	// A node that was paused may still be receiving the piece, and a copy would write the same files.
+	release, free := n.tryLockHere(r.ctx, locks.Storing.Of(id))
 	if !free {
 		return fmt.Errorf("table %s is being loaded", id)
 	}

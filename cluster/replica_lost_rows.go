@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/system/task"
@@ -252,7 +253,7 @@ func (n *Node) ForgetLostRows(ctx context.Context, name string) (lostrows.Count,
 func (n *Node) commitSalvaged(ctx context.Context, name string) (none lostrows.Count, _ error) {
 	tx := n.Begin()
 	defer tx.Rollback()
-	if err := tx.lock(ctx, name, true, lockCommitting); err != nil { // a tail could not be opened
+	if err := tx.lock(ctx, name, true, locks.Committing); err != nil { // a tail could not be opened
 		return none, err
 	}
 	now := tx.snapshot()

@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/names"
@@ -77,13 +78,13 @@ func (w *Writer) targetName() string {
 	return cmp.Or(w.node.catalogue.name(w.entry.Of), w.name)
 }
 
-// lockTarget takes lockAppending of the table to which w appends, so that it is not replaced, and
+// lockTarget takes locks.Appending of the table to which w appends, so that it is not replaced, and
 // then calls follow.
 func (w *Writer) lockTarget(ctx context.Context) (release func(), err error) {
 	var limit task.RestartLimit
 	for {
 		name := w.targetName()
-		release, err := w.node.locks.lock(ctx, lockAppending+name)
+		release, err := w.node.lockHere(ctx, locks.Appending.Of(name))
 		if err != nil {
 			return nil, err
 		}
@@ -124,24 +125,24 @@ func (tx *Tx) lockForWriter(ctx context.Context, w *Writer) error {
 // sortUnlocked is sortPending without the locks of lockForWriter, for which other appends would
 // wait.
 func (tx *Tx) sortUnlocked(ctx context.Context, name string) error {
-	tx.unlock(lockCommitting + name)
-	tx.unlock(lockAppending + name)
+	tx.locks.Unlock(locks.Committing.Of(name))
+	tx.locks.Unlock(locks.Appending.Of(name))
 	if err := tx.sortPending(ctx, name); err != nil {
 		return err
 	}
-	release, err := tx.node.locks.lock(ctx, lockAppending+name)
+	release, err := tx.node.lockHere(ctx, locks.Appending.Of(name))
 	if err != nil {
 		return err
 	}
 	return tx.lockCommitAfter(ctx, name, release)
 }
 
-// lockCommitAfter takes over this node's lockAppending of a table, and adds its commit lock.
+// lockCommitAfter takes over this node's locks.Appending of a table, and adds its commit lock.
 func (tx *Tx) lockCommitAfter(ctx context.Context, name string, releaseAppending func()) error {
-	if err := tx.keepLock(lockAppending+name, releaseAppending); err != nil {
+	if err := tx.keepLock(locks.Appending.Of(name), releaseAppending); err != nil {
 		return err
 	}
-	return tx.acquire(ctx, name, lockCommitting)
+	return tx.acquire(ctx, locks.Committing.Of(name))
 }
 
 // follow makes w append to the present successor of its table. The error is ErrReplaced if there is
@@ -240,6 +241,6 @@ func constraintsOf(s *Schema) (all constraints) {
 // waits for one that does. Any number of callers may share it. Call it before an Append outside a
 // transaction that cannot be repeated. In a cluster, the transactions of all nodes wait.
 func (n *Node) ShareSchema(ctx context.Context, name string) (release func(), err error) {
-	release, err = n.locks.share(ctx, lockSchema+name)
+	release, err = n.lockHere(ctx, locks.Schema.Shared(name))
 	return release, failTable("append to", name, err)
 }

@@ -58,9 +58,8 @@ func countResources(nodes []*Node, disks []*vfstest.Disk) map[string]int {
 		}
 		counts["descriptors"] += descriptors
 		counts["files"] += len(files)
-		n.locks.mu.Lock() // the next repair takes a lock
+		counts["locks"] += n.locks.Len()
 		countCollections(counts, "Node", reflect.ValueOf(n), map[uintptr]bool{})
-		n.locks.mu.Unlock()
 	}
 	delete(counts, "Node.backend.log.logContent.replica.Config.Data") // bytes of the list of voters
 	delete(counts, "Node.placements.all")                             // it is emptied at maxPlacements
@@ -96,7 +95,7 @@ func TestResourcesStayFlatDuringADayOfInserts(t *testing.T) {
 				switch what {
 				case "files":
 					limit = 2 * most
-				case "descriptors", "Node.catalogue.entries.dropped", "Node.compactor.queue", "Node.locks.all":
+				case "descriptors", "Node.catalogue.entries.dropped", "Node.compactor.queue", "locks":
 					limit = 0
 				case "goroutines":
 					limit = 4 + 15*len(nodes)

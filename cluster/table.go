@@ -330,7 +330,7 @@ type stored struct {
 
 	knowsMerges atomic.Bool   // see Node.learnEarlierMerges
 	compactedAt atomic.Uint64 // a head's version; see Node.historyIsDue
-	sortBackoff sortBackoff   // guarded by lockRewriting
+	sortBackoff sortBackoff   // guarded by locks.Rewriting
 
 	mu      sync.Mutex // held while content is loaded or replaced
 	content *content

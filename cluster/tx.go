@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/immutable"
 )
@@ -38,7 +39,7 @@ type Tx struct {
 	newlyRead  []string                  // the names in read that Refresh has yet to look at
 	exclusive  map[string]bool           // the names that it has locked with more than LockLocal
 	changed    changes
-	locks      map[string]func() // the release of each held lock
+	locks      locks.Holder // gets locks only under mu
 	savepoints map[*Savepoint]bool
 	pending    map[string]*stored // the pieces that it has written, by id
 	committing map[string]*stored // the pieces that Commit has taken
@@ -73,7 +74,7 @@ func (c change) withState(s storage.TableState) *change {
 // Begin starts a transaction. It takes its snapshot at the first read.
 func (n *Node) Begin() *Tx {
 	return &Tx{
-		node: n, read: map[string]readVersion{}, locks: map[string]func(){}, savepoints: map[*Savepoint]bool{},
+		node: n, read: map[string]readVersion{}, savepoints: map[*Savepoint]bool{},
 		pending: map[string]*stored{}, retained: map[string]*stored{}, exclusive: map[string]bool{},
 		sources: map[string]readVersion{}, tables: map[string]*tableSnapshot{}, unread: map[string]bool{},
 	}
@@ -146,6 +147,7 @@ func (tx *Tx) Commit(ctx context.Context) error {
 	} else if changed.Len() == 0 {
 		return nil
 	}
+	ctx = tx.ordered(ctx)
 	if tx.logError() == nil && (hasSources || !tx.fitsSegment()) {
 		before := tx.Savepoint()
 		err := tx.commitRecord(ctx, changed)
@@ -154,7 +156,7 @@ func (tx *Tx) Commit(ctx context.Context) error {
 		if !errors.Is(err, ErrNoMajority) && !lacksNode {
 			return err
 		}
-		tx.unlock(lockCommitting + tx.appendsTo())
+		tx.unlockCommits()
 		tx.RollbackTo(before)
 		tx.bypassLog(err)
 		if lacksNode {
@@ -170,8 +172,10 @@ func (tx *Tx) Rollback() {
 	n.mu.Lock()
 	tx.mu.Lock()
 	delete(n.transactions, tx)
-	locks, pending, retained := tx.locks, tx.pending, tx.retained
-	tx.ended, tx.changed, tx.locks, tx.pending, tx.retained = true, changes{}, nil, nil, nil
+	var held locks.Holder
+	tx.locks.MoveTo(&held)
+	pending, retained := tx.pending, tx.retained
+	tx.ended, tx.changed, tx.pending, tx.retained = true, changes{}, nil, nil
 	clear(tx.savepoints)
 	tx.mu.Unlock()
 	n.mu.Unlock()
@@ -181,9 +185,7 @@ func (tx *Tx) Rollback() {
 	for _, s := range retained {
 		_ = s.release() // only a mapping is left of it
 	}
-	for _, release := range locks {
-		release()
-	}
+	held.Release()
 }
 
 // handOver lets the transactions whose snapshots may have a piece retain it, because it leaves the

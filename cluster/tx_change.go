@@ -9,6 +9,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -317,7 +318,7 @@ func (tx *Tx) claim(ctx context.Context, name string, replaces bool) error {
 
 // lockName locks a table that is about to lose its name. In a cluster that needs no other node.
 func (tx *Tx) lockName(ctx context.Context, name string) error {
-	if err := tx.lockOrBypass(ctx, name, lockDeferring); err != nil || tx.logError() != nil {
+	if err := tx.lockOrBypass(ctx, name, locks.Deferring); err != nil || tx.logError() != nil {
 		return err
 	}
 	return tx.LockSchema(ctx, name)

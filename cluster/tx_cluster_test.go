@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
@@ -145,7 +146,7 @@ func TestLockOfANodeThatIsCutOffEnds(t *testing.T) {
 		n := startMesh(t, 1, 1, false).nodes[0]
 		err := n.serveLock(t.Context(), "t"+holderSeparator+"away", func([]byte) error { return nil })
 		wantErr(t, err, ErrUnavailable)
-		if n.locks.isHeld("t") {
+		if n.locks.IsHeld(locks.Name.Of("t")) {
 			t.Error("the lock is still held")
 		}
 	})

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
@@ -66,22 +67,23 @@ func TestWhichDefinitionsLoseATail(t *testing.T) {
 
 func TestWhichWaitsHaveATimeLimit(t *testing.T) {
 	for _, c := range []struct {
-		locked         []string
-		deferred, kind string
-		limited        bool
+		locked   []string
+		deferred string
+		kind     locks.Kind
+		limited  bool
 	}{
-		{kind: lockReplacing},
-		{locked: []string{"u"}, kind: lockReplacing, limited: true},
-		{locked: []string{"t"}, deferred: "t", kind: lockReplacing},
-		{locked: []string{"t"}, kind: lockSchema},
-		{locked: []string{"t", "u"}, kind: lockSchema, limited: true},
-		{locked: []string{"t", "u"}, kind: lockCommitting},
+		{kind: locks.Replacing},
+		{locked: []string{"u"}, kind: locks.Replacing, limited: true},
+		{locked: []string{"t"}, deferred: "t", kind: locks.Replacing},
+		{locked: []string{"t"}, kind: locks.Schema},
+		{locked: []string{"t", "u"}, kind: locks.Schema, limited: true},
+		{locked: []string{"t", "u"}, kind: locks.Committing},
 	} {
-		tx := &Tx{locked: c.locked, deferred: c.deferred, locks: map[string]func(){}}
+		tx := &Tx{locked: c.locked, deferred: c.deferred}
 		for _, name := range c.locked {
-			tx.locks[lockChanging+name] = func() {}
+			tx.locks.Add(locks.Changing.Of(name), func() {})
 		}
-		if tx.mayDeadlock(c.kind, "t") != c.limited {
+		if tx.mayDeadlock(c.kind.Of("t")) != c.limited {
 			t.Errorf("%+v does not hold", c)
 		}
 	}

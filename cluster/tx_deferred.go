@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
@@ -15,19 +16,15 @@ import (
 //
 // In a cluster it should also work without a majority. So there it commits a plain segment, unless
 // the log has something to record.
-
-// lockDeferring is shared by the transactions that have deferred the write lock of a table. Whoever
-// would leave their rows without a place takes it before the write lock, which they may still need.
-const lockDeferring = "\xffdeferring "
-
-// sharing precedes a kind of lock that a transaction shares.
-const sharing = "\xffsharing"
+//
+// The transactions that have deferred the write lock share locks.Deferring. Whoever would leave their
+// rows without a place takes that before the write lock, which they may still need.
 
 // deferLock lets tx append to a table without the write lock, and reports whether that is possible.
 func (tx *Tx) deferLock(ctx context.Context, name string) (deferred bool, err error) {
 	tx.mu.Lock()
 	deferred = tx.deferred == name
-	blind := (deferred || len(tx.locks) == 0) && !tx.hasObserved()
+	blind := (deferred || tx.locks.IsEmpty()) && !tx.hasObserved()
 	tx.mu.Unlock()
 	if deferred && blind && tx.snapshot().hasHistory(name) {
 		return true, tx.advance() // the other nodes do not retain merged pieces for long
@@ -36,7 +33,8 @@ func (tx *Tx) deferLock(ctx context.Context, name string) (deferred bool, err er
 	} else if tx.begin() == noLog || !tx.takesBlindAppends(ctx, name) {
 		return false, nil
 	}
-	if err := tx.acquire(ctx, name, sharing+lockSuperseding, sharing+lockDeferring, sharing+lockSchema); err != nil {
+	err = tx.acquire(ctx, locks.Superseding.Shared(name), locks.Deferring.Shared(name), locks.Schema.Shared(name))
+	if err != nil {
 		return false, err
 	}
 	tx.mu.Lock()
@@ -49,7 +47,7 @@ func (tx *Tx) deferLock(ctx context.Context, name string) (deferred bool, err er
 // because its caller may read without LockBeforeRead, and would then get conflicts.
 func (tx *Tx) lockForAppend(ctx context.Context, name string) error {
 	needsLock := tx.begin() == localLog || tx.node.Snapshot().hasHistory(name)
-	if needsLock && !tx.holds(sharing+lockDeferring+name) {
+	if needsLock && !tx.locks.Has(locks.Deferring.Shared(name)) {
 		return tx.lockOrBypass(ctx, name)
 	}
 	return tx.LockLocal(ctx, name)
@@ -125,12 +123,12 @@ func (tx *Tx) takeDeferredLock(ctx context.Context) error {
 	if name == "" {
 		return nil
 	}
-	tx.unlock(sharing + lockSchema + name) // an ALTER that has the write lock waits for it
-	if err := tx.acquire(ctx, name, lockChanging, lockReplacing); err != nil {
+	tx.locks.Unlock(locks.Schema.Shared(name)) // an ALTER that has the write lock waits for it
+	if err := tx.acquire(ctx, locks.Changing.Of(name), locks.Replacing.Of(name)); err != nil {
 		return err
 	}
-	tx.unlock(sharing + lockDeferring + name)
-	tx.unlock(sharing + lockSuperseding + name)
+	tx.locks.Unlock(locks.Deferring.Shared(name))
+	tx.locks.Unlock(locks.Superseding.Shared(name))
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
 	tx.deferred = ""

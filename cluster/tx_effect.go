@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
@@ -77,7 +78,7 @@ func (tx *Tx) pendingChunks(c *change) (chunks []storage.Chunk, rows int64) {
 // Others do not conflict with that. LockForMaintenance is for package engine.
 func (tx *Tx) LockForMaintenance(ctx context.Context, name string) error {
 	tx.maintained = name
-	return tx.lock(ctx, name, true, lockCommitting) // an Effect cannot describe a tail that moves
+	return tx.lock(ctx, name, true, locks.Committing) // an Effect cannot describe a tail that moves
 }
 
 // maintenanceEffect returns the effect of a transaction that has called LockForMaintenance. It is a

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/system/task"
 )
@@ -93,8 +94,8 @@ func (tx *Tx) commitEntries(ctx context.Context) error {
 		return err
 	}
 	if !c.replaces {
-		tx.unlock(lockAppending + c.from)
-		tx.unlock(lockSchema + c.from)
+		tx.locks.Unlock(locks.Appending.Of(c.from))
+		tx.locks.Unlock(locks.Schema.Of(c.from))
 	}
 	switch {
 	case c.from == c.to && !c.replaces && !c.appends:
@@ -148,6 +149,7 @@ func (tx *Tx) writeSegment(ctx context.Context, t *Table) error {
 			return err
 		}
 		defer release()
+		ctx = locks.Holding(ctx, locks.Committing.Of(t.name))
 	}
 	w, err := tx.node.Append(ctx, t.name)
 	if err != nil {

@@ -5,19 +5,18 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/eau2db/eau2/cluster/internal/locks"
 )
 
-// lockGuarding orders the commits of all changes that have a guard.
-const lockGuarding = "\xffguarding "
-
-// guardTimeout limits the wait for lockGuarding, during which a change holds other locks. It leaves
+// guardTimeout limits the wait for locks.Guarding, during which a change holds other locks. It leaves
 // time to find that there is no majority.
 const guardTimeout = 3 * deadlockTimeout
 
 // guard has the conditions of a change.
 type guard struct {
 	checks []func(context.Context, Snapshot) error
-	held   heldLocks
+	held   locks.Holder
 }
 
 type guardKey struct{}
@@ -37,7 +36,7 @@ func (n *Node) Guard(ctx context.Context,
 	}
 	g := new(guard)
 	g.checks = append(g.checks, check)
-	return context.WithValue(ctx, guardKey{}, g), g.held.release
+	return context.WithValue(ctx, guardKey{}, g), g.held.Release
 }
 
 // checkGuard is guard.check for the guard of a Drop or Rename, if it has one.
@@ -48,7 +47,7 @@ func (n *Node) checkGuard(ctx context.Context) error {
 	return nil
 }
 
-// check takes lockGuarding into g.held, and checks the conditions. A second call does nothing.
+// check takes locks.Guarding into g.held, and checks the conditions. A second call does nothing.
 func (g *guard) check(ctx context.Context, n *Node) error {
 	checks := g.checks
 	if len(checks) == 0 {
@@ -56,11 +55,16 @@ func (g *guard) check(ctx context.Context, n *Node) error {
 	}
 	g.checks = nil
 	locking, cancel := context.WithCancel(ctx)
-	g.held.add(cancel)
 	timeout := time.AfterFunc(guardTimeout, cancel)
-	release, err := n.lockAtLeader(locking, lockGuarding, "")
+	l := locks.Guarding.Of("")
+	release, err := n.lockAtLeader(locking, l)
 	if err == nil {
-		g.held.add(release)
+		g.held.Add(l, func() {
+			release()
+			cancel()
+		})
+	} else {
+		cancel()
 	}
 	if !timeout.Stop() {
 		return fmt.Errorf("%w: another change has held the catalogue for more than %v", ErrConflict, guardTimeout)

@@ -6,7 +6,9 @@ import "context"
 // their appends to the tables that it has locked. It forgets what it has read, except the
 // versions of these tables; the error is ErrConflict if one of them has changed. Without locks, it
 // holds nothing until its next read.
-func (tx *Tx) Refresh() error {
+func (tx *Tx) Refresh() error { return tx.refresh(context.Background()) }
+
+func (tx *Tx) refresh(ctx context.Context) error {
 	n := tx.node
 	n.mu.Lock()
 	tx.mu.Lock()
@@ -20,7 +22,7 @@ func (tx *Tx) Refresh() error {
 	}
 	tx.newlyRead, tx.spared = nil, ""
 	var retained map[string]*stored
-	locked := len(tx.locks) > 0
+	locked := !tx.locks.IsEmpty()
 	if !locked && !tx.ended {
 		delete(n.transactions, tx)
 		tx.base, retained, tx.retained = nil, tx.retained, map[string]*stored{}
@@ -31,7 +33,7 @@ func (tx *Tx) Refresh() error {
 		_ = s.release() // only a mapping is left of it
 	}
 	if locked {
-		return tx.advanceLocked(context.Background(), "")
+		return tx.advanceLocked(ctx, "")
 	}
 	return nil
 }
@@ -46,13 +48,13 @@ func (tx *Tx) Advance() {
 func (tx *Tx) Holds() bool {
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
-	return tx.base != nil && !tx.ended || len(tx.locks) > 0
+	return tx.base != nil && !tx.ended || !tx.locks.IsEmpty()
 }
 
 // CommitLatest is Refresh and Commit.
 func (tx *Tx) CommitLatest(ctx context.Context) error {
 	defer tx.Rollback()
-	if err := tx.Refresh(); err != nil {
+	if err := tx.refresh(ctx); err != nil {
 		return err
 	}
 	return tx.Commit(ctx)

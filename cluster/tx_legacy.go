@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
@@ -17,7 +18,7 @@ import (
 // table that replaces the old one.
 //
 // For a replacement it holds the locks of the table on all nodes. But a lock on another node ends
-// with its connection, so safety rests on this: a node takes lockCommitting, and then asks all
+// with its connection, so safety rests on this: a node takes locks.Committing, and then asks all
 // others for their versions of the table, and whether they hold that lock. Of two nodes, the one
 // that asks later finds the lock or the new table of the other. Afterwards the node asks again, and
 // reports success only if all have the new table.
@@ -26,9 +27,6 @@ import (
 // had. They commit by the same protocol, as a segment with a commit mark. Unlike a plain append,
 // such a segment is a new version of the table for those who have read it.
 
-// lockEverywhere stands for lockReplacing and lockCompacting on all nodes.
-const lockEverywhere = "\xffeverywhere "
-
 const untilUpgraded = "until all nodes are upgraded and have been up together"
 
 var errOneTable = errors.New("a transaction can change only one table, or rename one, " + untilUpgraded +
@@ -36,26 +34,26 @@ var errOneTable = errors.New("a transaction can change only one table, or rename
 
 func (tx *Tx) isLegacy() bool { return tx.logError() == errOneTable }
 
-// lockAllNodes takes a lock of a name on every node, and catches up with them.
-func (tx *Tx) lockAllNodes(ctx context.Context, locks *heldLocks, kind, name string) error {
+// lockAllNodes takes a lock of a name on every node, and catches up with them. locks.Compacting comes
+// after the write locks of all nodes.
+func (tx *Tx) lockAllNodes(ctx context.Context, held *locks.Holder, l locks.Lock) error {
 	n := tx.node
 	if err := n.needAllNodes(); err != nil {
 		return err
 	}
-	if kind == lockEverywhere {
-		members := n.Members()
-		if tx.holds(lockReplacing + name) {
+	if l.Kind == locks.Compacting {
+		members, write := n.Members(), locks.Replacing.Of(l.Subject)
+		if tx.locks.Has(write) {
 			members = slices.DeleteFunc(slices.Clone(members), func(m Member) bool { return m.ID == n.id })
 		}
-		if err := n.lockMembers(ctx, locks, members, lockReplacing+name); err != nil {
+		if err := n.lockMembers(ctx, held, members, write); err != nil {
 			return err
 		}
-		kind = lockCompacting
 	}
-	if err := n.lockMembers(ctx, locks, n.Members(), kind+name); err != nil || kind == lockSchema { // lockAppending follows
+	if err := n.lockMembers(ctx, held, n.Members(), l); err != nil || l.Kind == locks.Schema { // locks.Appending follows
 		return err
 	}
-	return n.catchUp(ctx, n.Members(), []string{name})
+	return n.catchUp(ctx, n.Members(), []string{l.Subject})
 }
 
 // checkLegacy returns an error if a table cannot be written as c leaves it.
@@ -111,11 +109,11 @@ func (w *Writer) storesSchema() (bool, error) {
 	return true, nil
 }
 
-// validate takes lockCommitting of the table that tx changes, and checks with all members that no
+// validate takes locks.Committing of the table that tx changes, and checks with all members that no
 // table which tx has read has changed, or is being changed. It returns these members.
 func (tx *Tx) validate(ctx context.Context, name string) (release func(), members []Member, err error) {
 	n := tx.node
-	release, err = n.locks.lock(ctx, lockCommitting+name)
+	release, err = n.lockHere(ctx, locks.Committing.Of(name))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -136,14 +134,14 @@ func (tx *Tx) replace(ctx context.Context, now Snapshot, t *Table) error {
 		return err
 	}
 	defer old.Release()
-	r := &Replacement{node: n, name: name, seen: old.ID(), holds: tx.holds(lockAppending + name)}
+	r := &Replacement{node: n, name: name, seen: old.ID(), holds: tx.locks.Has(locks.Appending.Of(name))}
 	r.sealed = t.state().ID != old.stored.id || t.state().SchemaVersion > 0
 	defer r.End()
 	var members []Member
 	r.check = func() error {
 		release, asked, err := tx.validate(ctx, name)
 		if err == nil {
-			r.locks.add(release)
+			r.locks.Add(locks.Committing.Of(name), release)
 			members = asked
 		}
 		return err
@@ -193,7 +191,7 @@ func (n *Node) reportVersions(ctx context.Context, request []byte) ([]byte, erro
 	}
 	reports := make([]tableReport, len(names))
 	for i, name := range names { // locks are read before versions, so that no commit falls between
-		if n.locks.isHeld(lockCommitting + name) {
+		if n.locks.IsHeld(locks.Committing.Of(name)) {
 			reports[i].Committing = n.id
 		}
 	}

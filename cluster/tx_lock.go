@@ -4,11 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
 
@@ -36,7 +35,7 @@ func (tx *Tx) LockLocal(ctx context.Context, name string) error {
 }
 
 // lockOrBypass takes the write lock. Without a majority it makes tx bypass the log.
-func (tx *Tx) lockOrBypass(ctx context.Context, name string, further ...string) error {
+func (tx *Tx) lockOrBypass(ctx context.Context, name string, further ...locks.Kind) error {
 	if tx.isExclusive(name) {
 		return nil
 	}
@@ -51,32 +50,35 @@ func (tx *Tx) lockOrBypass(ctx context.Context, name string, further ...string) 
 // LockSchema is Lock, and makes appends wait, too. It waits for the statements that have
 // called Node.ShareSchema, and for the transactions that have appended.
 func (tx *Tx) LockSchema(ctx context.Context, name string) error {
-	return tx.lock(ctx, name, true, lockDeferring, lockSchema, lockAppending)
+	return tx.lock(ctx, name, true, locks.Deferring, locks.Schema, locks.Appending)
 }
 
 // lock takes the write lock of a name, and then some further kinds. If these begin with
-// lockDeferring, that comes before the write lock, or not at all if tx has the latter already.
-func (tx *Tx) lock(ctx context.Context, name string, exclusive bool, further ...string) error {
+// locks.Deferring, that comes before the write lock, or not at all if tx has the latter already.
+func (tx *Tx) lock(ctx context.Context, name string, exclusive bool, further ...locks.Kind) error {
 	if tx.node.reader != nil {
 		return ErrReadOnly
 	}
-	awaitsAppenders := len(further) > 0 && further[0] == lockDeferring
+	awaitsAppenders := len(further) > 0 && further[0] == locks.Deferring
 	if awaitsAppenders {
 		further = further[1:]
 	}
-	kinds := append([]string{lockChanging, lockReplacing}, further...)
+	wanted := []locks.Lock{locks.Changing.Of(name), locks.Replacing.Of(name)}
+	for _, kind := range further {
+		wanted = append(wanted, kind.Of(name))
+	}
 	if mode := tx.begin(); exclusive && mode == noLog {
-		kinds[1] = lockEverywhere
+		wanted[1].Kind = locks.Compacting // see lockAllNodes
 	} else if err := tx.logError(); exclusive && err != nil {
 		return err
 	}
 	if err := tx.takeDeferredLock(ctx); err != nil {
 		return err
 	}
-	if awaitsAppenders && !tx.holds(lockChanging+name) {
-		kinds = append([]string{lockDeferring}, kinds...)
+	if awaitsAppenders && !tx.locks.Has(locks.Changing.Of(name)) {
+		wanted = slices.Insert(wanted, 0, locks.Deferring.Of(name))
 	}
-	if err := tx.acquire(ctx, name, kinds...); err != nil || !exclusive {
+	if err := tx.acquire(ctx, wanted...); err != nil || !exclusive {
 		return err
 	}
 	tx.mu.Lock()
@@ -85,23 +87,33 @@ func (tx *Tx) lock(ctx context.Context, name string, exclusive bool, further ...
 	return nil
 }
 
-// acquire takes all or none of some kinds of locks of a name, and moves the snapshot forward.
-func (tx *Tx) acquire(ctx context.Context, name string, kinds ...string) error {
-	taken := map[string]func(){}
-	defer func() { // unless tx has them
-		for _, release := range taken {
-			release()
-		}
-	}()
-	for _, kind := range kinds {
-		release, err := tx.wait(ctx, kind, name)
+// ordered returns a context with which further locks must follow those of tx.
+func (tx *Tx) ordered(ctx context.Context) context.Context {
+	exceptions := locks.TablesInAnyOrder
+	switch tx.begin() {
+	case localLog:
+		exceptions |= locks.CompactingLast
+	case noLog:
+		exceptions |= locks.AppendingLast
+	}
+	return tx.locks.ContextExcept(ctx, exceptions)
+}
+
+// acquire takes all or none of some locks of one name, and moves the snapshot forward.
+func (tx *Tx) acquire(ctx context.Context, wanted ...locks.Lock) error {
+	var taken locks.Holder
+	defer taken.Release() // unless tx has them
+	ctx = taken.Context(tx.ordered(ctx))
+	for _, l := range wanted {
+		release, err := tx.wait(ctx, l)
 		if err != nil {
 			return err
 		} else if release != nil {
-			taken[kind+name] = release
+			taken.Add(l, release)
 		}
 	}
-	if len(taken) > 0 {
+	name, isNew := wanted[0].Subject, !taken.IsEmpty()
+	if isNew {
 		if err := tx.advanceLocked(ctx, name); err != nil {
 			return err
 		}
@@ -112,18 +124,17 @@ func (tx *Tx) acquire(ctx context.Context, name string, kinds ...string) error {
 	if tx.ended {
 		return errTxEnded
 	}
-	if len(taken) > 0 && !tx.hasLocked(name) {
+	if isNew && !tx.hasLocked(name) {
 		tx.locked = append(tx.locked, name)
 	}
-	maps.Copy(tx.locks, taken)
-	clear(taken)
+	taken.MoveTo(&tx.locks)
 	return nil
 }
 
 // wait waits for a lock. It returns nil if tx has it already.
-func (tx *Tx) wait(ctx context.Context, kind, name string) (release func(), err error) {
+func (tx *Tx) wait(ctx context.Context, l locks.Lock) (release func(), err error) {
 	tx.mu.Lock()
-	has, others, ended := tx.locks[kind+name] != nil, tx.mayDeadlock(kind, name), tx.ended
+	has, others, ended := tx.locks.Has(l), tx.mayDeadlock(l), tx.ended
 	tx.mu.Unlock()
 	if ended {
 		return nil, errTxEnded
@@ -139,51 +150,60 @@ func (tx *Tx) wait(ctx context.Context, kind, name string) (release func(), err 
 		waiting, cancel = context.WithTimeout(ctx, deadlockTimeout)
 		defer cancel()
 	}
-	release, err = tx.takeLock(waiting, kind, name)
+	release, err = tx.takeLock(waiting, l)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-		err = fmt.Errorf("%w: another transaction has held table %s for more than %v", ErrConflict, name, deadlockTimeout)
+		err = fmt.Errorf("%w: another transaction has held table %s for more than %v",
+			ErrConflict, l.Subject, deadlockTimeout)
 	}
 	return release, err
 }
 
 // mayDeadlock reports whether the holder of a lock may wait for tx. An append waits for no write
 // lock, and a commit for none but those of other commits. tx.mu must be held.
-func (tx *Tx) mayDeadlock(kind, name string) bool {
-	if tx.deferred != "" || kind == lockCommitting || kind == lockCompacting {
+func (tx *Tx) mayDeadlock(l locks.Lock) bool {
+	awaitsMerge := l.Kind == locks.Compacting && tx.mode != noLog
+	if tx.deferred != "" || l.Kind == locks.Committing || awaitsMerge {
 		return false
 	}
-	if kind == lockSchema || kind == lockAppending {
-		return slices.ContainsFunc(tx.locked, func(other string) bool { return other != name })
+	if l.Kind == locks.Schema || l.Kind == locks.Appending {
+		return slices.ContainsFunc(tx.locked, func(other string) bool { return other != l.Subject })
 	}
-	return len(tx.locks) > 0
+	return !tx.locks.IsEmpty()
 }
 
 // hold takes a lock until tx ends, and leaves the snapshot where it is.
-func (tx *Tx) hold(ctx context.Context, kind, name string) error {
-	release, err := tx.wait(ctx, kind, name)
+func (tx *Tx) hold(ctx context.Context, l locks.Lock) error {
+	release, err := tx.wait(ctx, l)
 	if release == nil {
 		return err
 	}
-	return tx.keepLock(kind+name, release)
+	return tx.keepLock(l, release)
 }
 
 // keepLock makes the end of tx release a lock.
-func (tx *Tx) keepLock(lock string, release func()) error {
+func (tx *Tx) keepLock(l locks.Lock, release func()) error {
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
 	if tx.ended {
 		release()
 		return errTxEnded
 	}
-	tx.locks[lock] = release
+	tx.locks.Add(l, release)
 	return nil
+}
+
+// unlockCommits releases the commit locks of tx.
+func (tx *Tx) unlockCommits() {
+	var freed locks.Holder
+	tx.locks.MoveSomeTo(&freed, func(l locks.Lock) bool { return l.Kind == locks.Committing })
+	freed.Release()
 }
 
 // AbortTo is RollbackTo for the last savepoint, and frees the tables that tx has first locked since
 // then. It is for package engine.
 func (tx *Tx) AbortTo(p *Savepoint) {
-	var freed heldLocks
-	defer freed.release()
+	var freed locks.Holder
+	defer freed.Release()
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
 	if !tx.savepoints[p] {
@@ -198,12 +218,7 @@ func (tx *Tx) AbortTo(p *Savepoint) {
 			delete(tx.read, name)
 		}
 	}
-	for lock, release := range tx.locks {
-		if _, name, _ := strings.Cut(lock, " "); later[name] {
-			freed.add(release)
-			delete(tx.locks, lock)
-		}
-	}
+	tx.locks.MoveSomeTo(&freed, func(l locks.Lock) bool { return later[l.Subject] })
 	if later[tx.deferred] {
 		tx.deferred = ""
 	}
@@ -216,66 +231,62 @@ func (tx *Tx) isExclusive(name string) bool {
 	return tx.exclusive[name]
 }
 
-func (tx *Tx) holds(lock string) bool {
-	tx.mu.Lock()
-	defer tx.mu.Unlock()
-	return tx.locks[lock] != nil
-}
-
-// unlock releases a lock, if tx holds it.
-func (tx *Tx) unlock(lock string) {
-	tx.mu.Lock()
-	release := tx.locks[lock]
-	delete(tx.locks, lock)
-	tx.mu.Unlock()
-	if release != nil {
-		release()
-	}
-}
-
 // takeLock takes one lock of a name for tx, wherever that kind is managed.
-func (tx *Tx) takeLock(ctx context.Context, kind, name string) (release func(), err error) {
+func (tx *Tx) takeLock(ctx context.Context, l locks.Lock) (release func(), err error) {
 	n := tx.node
-	isFirst := kind == lockChanging || kind == sharing+lockSuperseding
+	isFirst := l.Kind == locks.Changing || l.Kind == locks.Superseding
 	if isFirst && tx.begin() != replicatedLog { // else lockForWriting does it
 		if err := n.confirmProvisional(ctx); err != nil {
 			return nil, err
 		}
 	}
-	if shared, is := strings.CutPrefix(kind, sharing); is {
-		return n.locks.share(ctx, shared+name)
+	if tx.locksHere(l) {
+		return n.lockHere(ctx, l)
 	}
-	isOfLog := kind == lockReplacing || kind == lockCommitting || kind == lockDeferring
-	local := kind == lockChanging || kind == lockCompacting || isOfLog && tx.logError() != nil
-	// Only the node of its session appends to a temporary table.
-	private := kind != lockReplacing && kind != lockCommitting && names.IsTemp(names.SchemaOf(name))
-	alone := !tx.isLegacy() && (private || n.commitsAlone())
-	if local || alone {
-		return n.locks.lock(ctx, kind+name)
-	}
-	held, cancel := context.WithCancel(context.WithoutCancel(ctx)) // the locks outlive the statement
+	lasting, cancel := context.WithCancel(context.WithoutCancel(ctx)) // the locks outlive the statement
 	stop := context.AfterFunc(ctx, cancel)
-	locks := heldLocks{cancel}
+	var held locks.Holder
 	switch {
 	case tx.isLegacy():
-		err = tx.lockAllNodes(held, &locks, kind, name)
-	case kind == lockCommitting:
-		if release, err = n.lockAtLeader(held, kind, name); err == nil {
-			locks.add(release)
+		err = tx.lockAllNodes(lasting, &held, l)
+	case l.Kind == locks.Committing:
+		if release, err = n.lockAtLeader(lasting, l); err == nil {
+			held.Add(l, release)
 		}
-	case kind != lockReplacing:
-		err = n.holdAppends(held, &locks, kind, name)
+	case l.Kind != locks.Replacing:
+		err = n.holdAppends(lasting, &held, l)
 	default:
-		if err = n.lockForWriting(held, &locks, name); err == nil {
+		if err = n.lockForWriting(lasting, &held, l.Subject); err == nil {
 			err = tx.checkPulled()
 		}
 	}
 	if !stop() {
-		err = ctx.Err()
+		err = locks.Interrupted(ctx)
+	}
+	release = func() {
+		held.Release()
+		cancel()
 	}
 	if err != nil {
-		locks.release()
+		release()
 		return nil, err
 	}
-	return locks.release, nil
+	return release, nil
+}
+
+// locksHere reports whether tx takes l only at its own node.
+func (tx *Tx) locksHere(l locks.Lock) bool {
+	isOfLeader := l.Kind.Traits().Manager == locks.Leader
+	switch {
+	case l.Shared, l.Kind == locks.Changing:
+		return true
+	case (isOfLeader || l.Kind == locks.Deferring) && tx.logError() != nil:
+		return true
+	case tx.isLegacy():
+		return false
+	case l.Kind == locks.Compacting, tx.node.commitsAlone():
+		return true
+	}
+	// Only the node of its session appends to a temporary table.
+	return !isOfLeader && names.IsTemp(names.SchemaOf(l.Subject))
 }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/immutable"
 )
@@ -133,19 +134,20 @@ func (tx *Tx) noteRead(in nameIndex, name string, observed bool) {
 // waits for the merges that are under way, which might remove segments of the new snapshot. Later
 // merges spare them. In a cluster they cannot; see Tx.flush.
 func (tx *Tx) advanceLocked(ctx context.Context, locking string) error {
-	var merges heldLocks
-	defer merges.release()
+	var merges locks.Holder
+	defer merges.Release()
 	if tx.begin() == localLog {
 		for _, name := range tx.mayBeMerging(locking) {
-			release, err := tx.node.locks.lock(ctx, lockCompacting+name)
+			l := locks.Compacting.Of(name)
+			release, err := tx.node.lockHere(ctx, l)
 			if err != nil {
 				return err
 			}
-			merges.add(release)
+			merges.Add(l, release)
 		}
 	}
 	moved, err := tx.tryAdvance()
-	if moved || err != nil || locking == "" || tx.holds(lockChanging+locking) {
+	if moved || err != nil || locking == "" || tx.locks.Has(locks.Changing.Of(locking)) {
 		return err
 	}
 	return tx.usePresentPieces(ctx, locking)
@@ -180,7 +182,7 @@ func (tx *Tx) mayBeMerging(locking string) (names []string) {
 // hasLocked reports whether tx has the write lock of a name, or has deferred it. tx.mu must be
 // held.
 func (tx *Tx) hasLocked(name string) bool {
-	return tx.locks[lockChanging+name] != nil || tx.locks[sharing+lockDeferring+name] != nil || name == tx.deferred
+	return tx.locks.Has(locks.Changing.Of(name)) || tx.locks.Has(locks.Deferring.Shared(name)) || name == tx.deferred
 }
 
 // advance moves the snapshot forward, unless a table that tx has read was written. The error is

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
@@ -84,7 +85,7 @@ func (m Snapshot) NoteQuery(name string, copies bool) {
 	}
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
-	if tx.locks[lockChanging+name] == nil || id == tx.spared {
+	if !tx.locks.Has(locks.Changing.Of(name)) || id == tx.spared {
 		return
 	}
 	own := cmp.Or(tx.tables[id], &tableSnapshot{nameIndex: m.nameIndex})

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/zeebo/xxh3"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/system/task"
 )
@@ -17,14 +19,14 @@ import (
 // The leader of a replicated log manages the write locks. They only spare writers conflicts, so it
 // does no harm that they are lost with the leader. A grant says how far the holder must catch up.
 
-// lockAtLeader takes a lock of a kind for a table, and returns when this node has all commits, and
-// the entries that the leader has of the table. The lock ends with ctx or release.
-func (n *Node) lockAtLeader(ctx context.Context, kind, table string) (release func(), err error) {
+// lockAtLeader takes a lock, and returns when this node has all commits, and the entries that the
+// leader has of the table. The lock ends with ctx or release.
+func (n *Node) lockAtLeader(ctx context.Context, l locks.Lock) (release func(), err error) {
 	if err := n.awaitDisk(ctx); err != nil {
 		return nil, err
 	}
 	if !n.replicatesLog() {
-		return n.locks.lock(ctx, kind+table)
+		return n.lockHere(ctx, l)
 	}
 	g, err := n.logGroup()
 	if err != nil {
@@ -33,16 +35,25 @@ func (n *Node) lockAtLeader(ctx context.Context, kind, table string) (release fu
 	err = g.AtLeader(ctx, func(attempt context.Context, leader string) (err error) {
 		var grant codec.Reader
 		if leader == n.id {
-			release, grant.B, err = n.grantLock(attempt, kind+table)
+			release, err = n.lockHereAs(attempt, l, "")
 		} else {
-			release, grant.B, err = n.startClaim(ctx, leader, kindWriteLock, kind+table+holderSeparator+n.id).awaitGrant(attempt)
+			claim := func(waiting context.Context) (release func(), err error) {
+				release, grant.B, err = n.startClaim(ctx, leader, kindWriteLock, l).awaitGrant(waiting)
+				return release, err
+			}
+			release, err = n.acquire(attempt, l, "", withTimeout(l, leastRemoteWait, claim))
 		}
 		if err != nil {
 			return err
 		}
-		err = g.Await(attempt, grant.Uvarint())
-		if err == nil && leader != n.id && grant.Uint64() != n.Snapshot().digest(table) {
-			err = n.pullEntries(attempt, leader, table)
+		if leader == n.id {
+			grant.B, err = n.grant(attempt, l)
+		}
+		if err == nil {
+			err = g.Await(attempt, grant.Uvarint())
+		}
+		if err == nil && leader != n.id && grant.Uint64() != n.Snapshot().digest(l.Subject) {
+			err = n.pullEntries(attempt, leader, l.Subject)
 		}
 		if err != nil {
 			release()
@@ -50,18 +61,20 @@ func (n *Node) lockAtLeader(ctx context.Context, kind, table string) (release fu
 		return err
 	})
 	if err != nil {
-		return nil, err
+		return nil, cmp.Or(locks.Interrupted(ctx), err)
 	}
 	return release, nil
 }
 
 // lockForWriting adds the write lock of a table to held. The log then agrees with the entries.
-func (n *Node) lockForWriting(ctx context.Context, held *heldLocks, table string) error {
-	release, err := n.lockAtLeader(ctx, lockReplacing, table)
+func (n *Node) lockForWriting(ctx context.Context, held *locks.Holder, table string) error {
+	ctx = held.Context(ctx)
+	l := locks.Replacing.Of(table)
+	release, err := n.lockAtLeader(ctx, l)
 	if err != nil {
 		return err
 	}
-	held.add(release)
+	held.Add(l, release)
 	if err := n.awaitSegments(ctx, table); err != nil {
 		return err
 	}
@@ -80,25 +93,20 @@ func (n *Node) settleNames(ctx context.Context) error {
 	return err
 }
 
-// grantLock takes a lock as the leader.
-func (n *Node) grantLock(ctx context.Context, name string) (release func(), grant []byte, err error) {
+// grant returns the grant of a lock that this node has taken as the leader.
+func (n *Node) grant(ctx context.Context, l locks.Lock) ([]byte, error) {
 	g := n.group.Load()
 	if g == nil {
-		return nil, nil, ErrUnavailable
-	}
-	if release, err = n.locks.lock(ctx, name); err != nil {
-		return nil, nil, err
+		return nil, ErrUnavailable
 	}
 	index, err := (*g).ReadIndex(ctx)
 	if err != nil {
-		release()
-		return nil, nil, err
+		return nil, err
 	}
-	_, table, _ := strings.Cut(name, " ")
-	return release, binary.LittleEndian.AppendUint64(binary.AppendUvarint(nil, index), n.Snapshot().digest(table)), nil
+	return binary.LittleEndian.AppendUint64(binary.AppendUvarint(nil, index), n.Snapshot().digest(l.Subject)), nil
 }
 
-// awaitGrant returns the result of grantLock at another node.
+// awaitGrant returns the answer of serveWriteLock.
 func (c *claim) awaitGrant(ctx context.Context) (release func(), grant []byte, err error) {
 	select {
 	case grant := <-c.answers:
@@ -111,12 +119,17 @@ func (c *claim) awaitGrant(ctx context.Context) (release func(), grant []byte, e
 }
 
 func (n *Node) serveWriteLock(ctx context.Context, request string, out func([]byte) error) error {
-	name, holder, _ := strings.Cut(request, holderSeparator)
-	release, grant, err := n.grantLock(ctx, name)
+	key, holder, _ := strings.Cut(request, holderSeparator)
+	l := locks.Parse(key)
+	release, err := n.locks.Lock(ctx, l)
 	if err != nil {
 		return err
 	}
 	defer release()
+	grant, err := n.grant(ctx, l)
+	if err != nil {
+		return err
+	}
 	if err := out(grant); err != nil {
 		return err
 	}
@@ -202,18 +215,19 @@ func (n *Node) entriesFor(r entryRequest) []Entry {
 }
 
 // holdAppends takes a lock that keeps appends from a table, on the members that answer. After
-// lockAppending, this node has all their segments. Those of the others will be late.
-func (n *Node) holdAppends(ctx context.Context, held *heldLocks, kind, table string) error {
+// locks.Appending, this node has all their segments. Those of the others will be late.
+func (n *Node) holdAppends(ctx context.Context, held *locks.Holder, l locks.Lock) error {
+	ctx, table := held.Context(ctx), l.Subject
 	var pulling task.Group
 	defer pulling.Wait()
 	for _, m := range n.Members() {
-		release, granted, err := n.lockAt(ctx, m, kind+table)
+		release, granted, err := n.lockAt(ctx, m, l)
 		if err != nil {
 			return err
 		}
-		held.add(release)
+		held.Add(l, release)
 		switch {
-		case kind != lockAppending || m.ID == n.id:
+		case l.Kind != locks.Appending || m.ID == n.id:
 		case granted:
 			pulling.Go(func() error { return n.pullEntries(ctx, m.ID, table) })
 		default:

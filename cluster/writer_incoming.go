@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
@@ -149,7 +150,7 @@ func (n *Node) receive(ctx context.Context, id string, next func() ([]byte, erro
 	if !storage.IsTableID(id) {
 		return fmt.Errorf("%w: the id %q of a table", ErrGarbled, id)
 	}
-	release, err := n.locks.share(ctx, lockStoring+id)
+	release, err := n.lockHere(ctx, locks.Storing.Shared(id))
 	if err != nil {
 		return err
 	}

@@ -40,9 +40,17 @@ func isFree(address string) bool {
 	return err == nil && c.Close() == nil
 }
 
-// VerifyTestMain runs the tests of a package. It fails if goroutines leak. Libraries do not wait
-// for the end of all of theirs, so it gives them half a minute.
+// CheckLockOrder is an environment variable. If it is 1, a process that takes the locks of package
+// cluster out of order ends with a panic.
+const CheckLockOrder = "EAU2_CHECK_LOCK_ORDER"
+
+// VerifyTestMain runs the tests of a package, with CheckLockOrder unless that is 0. It fails if
+// goroutines leak. Libraries do not wait for the end of all of theirs, so it gives them half a
+// minute.
 func VerifyTestMain(m *testing.M) {
+	if _, set := os.LookupEnv(CheckLockOrder); !set {
+		os.Setenv(CheckLockOrder, "1")
+	}
 	code := m.Run()
 	if code == 0 {
 		err := goleak.Find()

@@ -28,6 +28,7 @@ func Build(dir, importPath string, flags ...string) (string, error) {
 // use it while it is started.
 type Server struct {
 	Args  []string      // the program and its arguments
+	Env   []string      // variables beside those of the test, as NAME=VALUE
 	Log   string        // the file with the output of all its processes
 	Limit time.Duration // the time limit of each process; see Cmd
 	Syncs *Syncs        // nil unless the test holds back syncs
@@ -45,7 +46,7 @@ func (s *Server) Start(t testing.TB) {
 	}
 	defer log.Close()
 	process, ended := Command(t, s.Args[0], s.Args[1:]...), make(chan struct{})
-	process.Limit = s.Limit
+	process.Limit, process.Env = s.Limit, append(process.Environ(), s.Env...)
 	process.Stdout, process.Stderr = log, log
 	if s.Syncs != nil {
 		err = s.Syncs.start(process)

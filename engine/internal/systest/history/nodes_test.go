@@ -91,6 +91,7 @@ func (n *node) start(t *testing.T, members []*node) {
 	if n.replicas > 0 {
 		n.Args = append(n.Args, "--replicas", fmt.Sprint(n.replicas))
 	}
+	n.Env = []string{nodetest.CheckLockOrder + "=1"}
 	n.starts = n.loggedStarts()
 	n.Start(t)
 }
