@@ -12,6 +12,7 @@ import (
 var firstProtocol = [feature.Count]byte{
 	feature.Log:      7,
 	feature.BuiltIns: 11,
+	feature.Activity: 11,
 }
 
 // AnyLacks reports whether one of the members runs a release without a feature. It is for package

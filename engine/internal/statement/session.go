@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -34,8 +35,9 @@ type Settings struct {
 	TimeZone   string // likewise
 	History    string // likewise
 
-	Identity Identity          // only of Session.Defaults; see Session.Identity
-	Caps     map[string]string // likewise; see Session.CapSettings
+	Identity    Identity          // only of Session.Defaults; see Session.Identity
+	LockTimeout time.Duration     // likewise; see Session.LockTimeout
+	Caps        map[string]string // likewise; see Session.CapSettings
 }
 
 // Zone returns the time zone, as package times names it.
