@@ -14,8 +14,8 @@ import (
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
-// acquire takes l, and records it for the work of ctx. Every named lock that this node takes for
-// itself passes here. node is the id of the manager, or "" if all nodes ask the same one.
+// acquire takes l, and records it for the work of ctx. Every wait of this node for a named lock
+// passes here. node is the id of the manager, or "" if all nodes ask the same one.
 func (n *Node) acquire(ctx context.Context, l locks.Lock, node string, take activity.Take) (release func(), err error) {
 	locks.MustBeInOrder(ctx, l)
 	if activity.Of(ctx) == nil {
@@ -85,11 +85,18 @@ func (n *Node) lockHereAs(ctx context.Context, l locks.Lock, node string) (relea
 
 // tryLockHere is lockHere, unless somebody else holds the lock or waits for it.
 func (n *Node) tryLockHere(ctx context.Context, l locks.Lock) (release func(), free bool) {
-	release, free = n.locks.TryLock(l)
-	if w := activity.Of(ctx); free && w != nil {
-		release = w.Hold(n.describe(l, n.scopeAt(n.id, l)), release)
+	if release, free = n.locks.TryLock(l); free {
+		release = n.noteHeld(ctx, l, release)
 	}
 	return release, free
+}
+
+// noteHeld is acquire for a lock that was free at this node. The result calls release.
+func (n *Node) noteHeld(ctx context.Context, l locks.Lock, release func()) func() {
+	if w := activity.Of(ctx); w != nil {
+		return w.Hold(n.describe(l, n.scopeAt(n.id, l)), release)
+	}
+	return release
 }
 
 // lockTimeout is how long a node waits for a sign of life from the manager of a lock.

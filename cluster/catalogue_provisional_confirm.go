@@ -22,7 +22,8 @@ const confirmRetry = time.Second
 func (r *repairer) confirm() {
 	for n := r.node; r.ctx.Err() == nil; {
 		changed, delay := n.net.Changed(), time.Duration(-1)
-		if task.Run(func() error { return n.confirmIfPossible(r.ctx) }) != nil {
+		confirm := func() error { return n.runRepair(r.ctx, "changes without a majority", n.confirmProvisional) }
+		if n.canConfirm() && task.Run(confirm) != nil {
 			delay = confirmRetry
 		}
 		r.wait(changed, r.provisional, delay)
@@ -31,10 +32,16 @@ func (r *repairer) confirm() {
 
 // confirmIfPossible is confirmProvisional, unless gossip shows that there is no majority.
 func (n *Node) confirmIfPossible(ctx context.Context) error {
-	if changes, _ := n.provisionalChanges(); changes == nil || !n.LogStatus().HasMajority() {
+	if !n.canConfirm() {
 		return nil
 	}
 	return n.confirmProvisional(ctx)
+}
+
+// canConfirm reports whether there are provisional changes, and gossip shows a majority.
+func (n *Node) canConfirm() bool {
+	changes, _ := n.provisionalChanges()
+	return changes != nil && n.LogStatus().HasMajority()
 }
 
 // provisionalChanges returns the provisional changes, and the tables as these leave them.

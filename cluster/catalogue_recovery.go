@@ -109,8 +109,14 @@ func (n *Node) recoverLate(ctx context.Context, own bool) error {
 	var errs []error
 	for _, table := range n.mayHaveLateSegments() {
 		for _, e := range n.lateSegments(table.ID) {
-			if e.Made.Node == n.id || !own && n.inherits(e) {
-				errs = append(errs, failTable("recover rows of", table.Name, n.recoverSegment(ctx, table, e)))
+			if e.Made.Node != n.id && (own || !n.inherits(e)) {
+				continue
+			}
+			text := "late rows of " + aboutTable(strings.TrimSuffix(table.Name, storage.SupersededSuffix))
+			err := n.runRepair(ctx, text, func(ctx context.Context) error { return n.recoverSegment(ctx, table, e) })
+			errs = append(errs, failTable("recover rows of", table.Name, err))
+			if errors.Is(err, errKilled) {
+				return errors.Join(errs...)
 			}
 		}
 	}
@@ -137,6 +143,7 @@ func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
 		return err
 	}
 	defer release()
+	ctx = locks.Holding(ctx, locks.Recovering.Of(table.ID))
 	if now, _ := n.entry(e.ID); now != e { // the segment was recovered meanwhile
 		return nil
 	}

@@ -57,7 +57,7 @@ func (n *Node) compact(ctx context.Context, of string) (merged bool, err error) 
 		return false, nil
 	}
 	defer release()
-	ctx, cancel := context.WithTimeout(locks.Holding(ctx, l), compactionTimeout)
+	ctx, cancel := context.WithTimeout(ctx, compactionTimeout)
 	defer cancel()
 	table, all := n.mergeInputs(ctx, of)
 	if table == nil {
@@ -82,7 +82,8 @@ func (n *Node) compact(ctx context.Context, of string) (merged bool, err error) 
 		}
 		n.memory.Shrink(mergeCopies * bytes) // the copier reserves what it needs
 		job.Use(-mergeCopies * bytes)
-		if err := n.mergeSegments(ctx, run, bytes); err != nil {
+		merge := func(ctx context.Context) error { return n.mergeSegments(ctx, run, bytes) }
+		if err := n.runCompaction(ctx, of, merge, l); err != nil {
 			for _, s := range run {
 				s.stored.size.Store(nil) // one that has become unreadable must not hold up the others
 			}
@@ -321,9 +322,10 @@ const (
 // safe whatever happens, so its errors do not matter: the next append tries again.
 type compactor struct {
 	mu     sync.Mutex
-	queue  []string      // ids of tables
-	ended  chan struct{} // closed when the queue is empty; nil if no merge is running
-	merged chan struct{} // closed after the next merge; nil if nobody waits for that
+	queue  []string        // ids of tables
+	ended  chan struct{}   // closed when the queue is empty; nil if no merge is running
+	merged chan struct{}   // closed after the next merge; nil if nobody waits for that
+	killed map[string]bool // ids of tables that get no turn, because their last one was killed
 	stop   context.CancelFunc
 	paused bool
 	closed bool
@@ -349,7 +351,7 @@ func (n *Node) scheduleCompaction(of string) {
 func (t *compactor) schedule(n *Node, of string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.closed {
+	if t.closed || t.killed[of] {
 		return
 	}
 	t.enqueue(of)
@@ -402,21 +404,22 @@ func (t *compactor) run(ctx context.Context, n *Node) {
 		of, merged := t.queue[0], false
 		t.queue = t.queue[1:]
 		t.mu.Unlock()
+		began := time.Now()
 		err := task.Run(func() (err error) {
 			ctx, job := n.beginJob(ctx)
 			defer job.End()
 			if t == &n.sorter {
 				merged, err = n.sortNext(ctx, of)
-				return err
+			} else {
+				merged, err = n.compactNext(ctx, of)
 			}
-			merged, err = n.compact(ctx, of)
-			rewritten, failed := n.compactLogged(ctx, of)
-			merged = merged || rewritten
-			return cmp.Or(err, failed, n.compactHistory(ctx, of))
+			return err
 		})
 		t.count(merged, err)
 		t.mu.Lock()
-		if merged || t.paused {
+		if errors.Is(err, errKilled) && t != &n.sorter { // a sort has its sortBackoff
+			t.postpone(n, of, retryPause(time.Since(began)))
+		} else if merged || t.paused {
 			t.enqueue(of)
 		}
 		if t.merged != nil {
@@ -429,12 +432,45 @@ func (t *compactor) run(ctx context.Context, n *Node) {
 	t.ended = nil
 }
 
+// compactNext is a turn of the compactor for the table with an id. A step that fails does not hold
+// up the next, unless it was killed.
+func (n *Node) compactNext(ctx context.Context, id string) (merged bool, _ error) {
+	merged, first := n.compact(ctx, id)
+	if errors.Is(first, errKilled) {
+		return false, first
+	}
+	rewritten, second := n.compactLogged(ctx, id)
+	if errors.Is(second, errKilled) {
+		return merged, second
+	}
+	third := n.compactHistory(ctx, id)
+	if errors.Is(third, errKilled) {
+		return merged || rewritten, third
+	}
+	return merged || rewritten, cmp.Or(first, second, third)
+}
+
+// postpone gives a table its next turn only after a pause. t.mu must be held.
+func (t *compactor) postpone(n *Node, of string, pause time.Duration) {
+	if t.killed == nil {
+		t.killed = map[string]bool{}
+	}
+	t.killed[of] = true
+	t.queue = slices.DeleteFunc(t.queue, func(id string) bool { return id == of })
+	time.AfterFunc(pause, func() {
+		t.mu.Lock()
+		delete(t.killed, of)
+		t.mu.Unlock()
+		t.schedule(n, of)
+	})
+}
+
 // count notes the outcome of a turn. It is no failure if a statement has changed the table first.
 func (t *compactor) count(merged bool, err error) {
 	if merged {
 		t.done.Add(1)
 	}
-	harmless := []error{nil, ErrReplaced, ErrConflict, ErrNoTable, ErrStaleSnapshot, context.Canceled}
+	harmless := []error{nil, ErrReplaced, ErrConflict, ErrNoTable, ErrStaleSnapshot, context.Canceled, errKilled}
 	if !slices.ContainsFunc(harmless, func(e error) bool { return errors.Is(err, e) }) {
 		t.failed.Add(1)
 	}
@@ -455,9 +491,9 @@ func (n *Node) stall(ctx context.Context, of string) {
 		if t.merged == nil {
 			t.merged = make(chan struct{})
 		}
-		merged, closed := t.merged, t.closed
+		merged, isOff := t.merged, t.closed || t.killed[of]
 		t.mu.Unlock()
-		if closed || table.backlog.Load() <= maxBacklog {
+		if isOff || table.backlog.Load() <= maxBacklog {
 			return
 		}
 		select {

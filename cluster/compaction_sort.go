@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -113,7 +114,7 @@ type sortBackoff struct {
 // should come without a further write.
 func (b *sortBackoff) fail(took time.Duration) (retries bool) {
 	b.failures++
-	b.pause = min(max(time.Second+10*took, 2*b.pause), time.Hour)
+	b.pause = max(retryPause(took), min(2*b.pause, time.Hour))
 	b.until = time.Now().Add(b.pause)
 	return b.failures < rewriteAttempts
 }
@@ -132,12 +133,24 @@ func (n *Node) isSortDue(t *Table) bool {
 // sortNext is a turn of the sorter. It sorts a run of the table with an id, or adopts the segments
 // that the next one needs.
 func (n *Node) sortNext(ctx context.Context, id string) (done bool, err error) {
+	b := background{kind: activity.Sort, text: aboutTable(n.nameOf(id))}
+	err = n.runListed(ctx, b, func(working context.Context) (err error) {
+		done, err = n.sortIfDue(working, id, ctx.Err)
+		return err
+	})
+	return done, err
+}
+
+// sortIfDue is the work of sortNext. stopped returns an error if the sorter stops, which unlike a
+// kill needs no pause.
+func (n *Node) sortIfDue(ctx context.Context, id string, stopped func() error) (done bool, err error) {
 	release, err := n.lockHere(ctx, locks.Rewriting.Of(id))
 	if err != nil {
 		return false, err
 	}
 	defer n.compactor.schedule(n, id) // the compactor has skipped the table meanwhile
 	defer release()
+	ctx = locks.Holding(ctx, locks.Rewriting.Of(id))
 	t, err := n.Table(ctx, n.nameOf(id))
 	if err != nil {
 		return false, err
@@ -155,7 +168,7 @@ func (n *Node) sortNext(ctx context.Context, id string) (done bool, err error) {
 	})
 	if err == nil {
 		*backoff = sortBackoff{}
-	} else if ctx.Err() == nil && backoff.fail(time.Since(began)) {
+	} else if stopped() == nil && backoff.fail(time.Since(began)) {
 		time.AfterFunc(backoff.pause, func() { n.compactor.schedule(n, id) })
 	}
 	return err == nil, err

@@ -61,6 +61,7 @@ func (n *Node) rewriteTable(ctx context.Context, name string) error {
 		return err
 	}
 	defer release()
+	ctx = locks.Holding(ctx, locks.Rewriting.Of(id))
 	keepsID := now.hasHistory(name) || names.IsTemp(names.SchemaOf(name)) // a session may know it by that
 	keepsState := now.hasLoadedFiles(name) || storage.HasSortKey(now.logged.Get(id).Schema)
 	if n.commitsAlone() && !keepsID && !keepsState {

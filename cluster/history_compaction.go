@@ -45,15 +45,18 @@ func (t *Table) anySmallRun() []chunkRange {
 func (n *Node) compactHistory(ctx context.Context, id string) error {
 	if !n.historyIsDue(id) {
 		return nil
-	} else if err := n.thinHistory(ctx, id); err != nil {
-		return err
 	}
-	for range maxFormerMerges {
-		if merged, err := n.mergeFormerChunks(ctx, id); !merged {
+	return n.runCompaction(ctx, id, func(ctx context.Context) error {
+		if err := n.thinHistory(ctx, id); err != nil {
 			return err
 		}
-	}
-	return nil
+		for range maxFormerMerges {
+			if merged, err := n.mergeFormerChunks(ctx, id); !merged {
+				return err
+			}
+		}
+		return nil
+	})
 }
 
 // historyIsDue reports whether the version of a table has reached a multiple of
@@ -76,6 +79,7 @@ func (n *Node) mergeFormerChunks(ctx context.Context, id string) (merged bool, e
 		return false, nil
 	}
 	defer release()
+	ctx = locks.Holding(ctx, locks.Rewriting.Of(id))
 	now := n.Snapshot()
 	present := now.logged.Get(id)
 	if storage.HistoryOf(present).PieceCount() < compactionFanIn {

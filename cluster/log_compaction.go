@@ -25,7 +25,8 @@ const (
 
 // compactLogged rewrites some chunks of the table with an id, if it is in the log and that is due.
 func (n *Node) compactLogged(ctx context.Context, id string) (done bool, err error) {
-	release, free := n.tryLockHere(ctx, locks.Rewriting.Of(id))
+	l := locks.Rewriting.Of(id)
+	release, free := n.tryLockHere(ctx, l)
 	if !free {
 		return false, nil
 	}
@@ -49,19 +50,24 @@ func (n *Node) compactLogged(ctx context.Context, id string) (done bool, err err
 	if runs == nil || n.LogStatus().Role != RoleLeader {
 		return false, nil
 	}
+	err = n.runCompaction(ctx, id, func(ctx context.Context) error { return n.rewriteDue(ctx, t, runs) }, l)
+	return err == nil, err
+}
+
+// rewriteDue rewrites some or all of the dueRuns of t.
+func (n *Node) rewriteDue(ctx context.Context, t *Table, runs []chunkRange) error {
 	if due, err := n.mergeSmallChunks(ctx, t); due {
-		return err == nil, err
+		return err
 	}
 	if i := slices.IndexFunc(runs, t.isWorthSharing); i >= 0 { // the holders take one run at a time
 		runs = runs[i : i+1]
 	}
 	r, err := rewriteChunks(ctx, t, runs, false)
 	if err != nil {
-		return false, err
+		return err
 	}
 	defer r.piece.Release()
-	err = n.commitRewritten(ctx, t, r)
-	return err == nil, err
+	return n.commitRewritten(ctx, t, r)
 }
 
 // mergePatience is how long a merge of small chunks waits for the write lock. Then it commits

@@ -202,13 +202,17 @@ func (r *repairer) repairAmong(members []Member) error {
 	}
 	r.updateProgress(func(p *Repair) { p.Running, p.Copied, p.Bytes, p.ToCopy = len(tables) > 0, 0, 0, toCopy })
 	errs := []error{late, err, r.node.lockAndFlushDirty(), r.values()}
+	isKilled := errors.Is(errors.Join(errs...), errKilled) // then the rest is for the next repair
 	for _, t := range tables {
-		err := r.table(t)
-		if err == nil {
-			r.healthy[t.ID()] = true
-		}
-		if !r.gone(t.ID()) {
-			errs = append(errs, failTable("repair", t.name, err))
+		if !isKilled {
+			err := r.node.runRepair(r.ctx, aboutTable(t.name), func(ctx context.Context) error { return r.table(ctx, t) })
+			if err == nil {
+				r.healthy[t.ID()] = true
+			}
+			isKilled = errors.Is(err, errKilled)
+			if !r.gone(t.ID()) || isKilled {
+				errs = append(errs, failTable("repair", t.name, err))
+			}
 		}
 		errs = append(errs, t.Release())
 	}
@@ -290,27 +294,27 @@ func (n *Node) misplaced(t *Table, p *placement) (lacks, surplus []int) {
 	return lacks, surplus
 }
 
-func (r *repairer) table(t *tableRepair) error {
-	if err := r.ctx.Err(); err != nil {
+func (r *repairer) table(ctx context.Context, t *tableRepair) error {
+	if err := ctx.Err(); err != nil {
 		return err
 	}
 	if t.damage != nil {
-		return r.restore(t)
+		return r.restore(ctx, t)
 	}
 	var lost error // chunks without a live replica; the others are cared for anyway
 	if len(t.missing) > 0 || t.empty {
-		if lost = r.copy(t.Table, t.missing); lost != nil && !errors.Is(lost, ErrNoValue) {
+		if lost = r.copy(ctx, t.Table, t.missing); lost != nil && !errors.Is(lost, ErrNoValue) {
 			return lost
 		}
 	}
 	if len(t.surplus) > 0 {
-		return errors.Join(lost, r.remove(t))
+		return errors.Join(lost, r.remove(ctx, t))
 	}
 	if lost != nil {
 		return lost
 	}
 	if t.leaves {
-		_, err := r.node.askDurableChunks(r.ctx, t.ID(), t.placed.homes(0))
+		_, err := r.node.askDurableChunks(ctx, t.ID(), t.placed.homes(0))
 		return err
 	}
 	return nil
@@ -329,7 +333,7 @@ func (r *repairer) gone(id string) bool {
 const copyConcurrency = 2
 
 // copy copies chunks of a table from other nodes.
-func (r *repairer) copy(t *Table, chunks []int) (err error) {
+func (r *repairer) copy(ctx context.Context, t *Table, chunks []int) (err error) {
 	n, m := r.node, t.content.manifest
 	_, nothing := t.content.values.(*remoteValues)
 	var s storage.Sink
@@ -344,13 +348,11 @@ func (r *repairer) copy(t *Table, chunks []int) (err error) {
 			err = storage.WithCleanup(err, s.Abort())
 		}
 	}()
-	ctx, job := n.beginJob(r.ctx)
-	defer job.End()
-	g, ctx := task.WithContext(ctx)
+	g, copying := task.WithContext(ctx)
 	g.SetLimit(copyConcurrency)
 	lost := make([]error, len(chunks))
 	for k, i := range chunks {
-		g.Work(ctx, func(ctx context.Context) error {
+		g.Work(copying, func(ctx context.Context) error {
 			err := r.chunk(ctx, m, i, s)
 			if errors.Is(err, ErrNoValue) && ctx.Err() == nil {
 				lost[k], err = err, nil // the others should get their replicas anyway
@@ -366,7 +368,7 @@ func (r *repairer) copy(t *Table, chunks []int) (err error) {
 	}
 	dicts := make([]*column.Dict, len(m.Fields))
 	for col := range dicts {
-		if dicts[col], err = t.Dict(r.ctx, col); err != nil {
+		if dicts[col], err = t.Dict(ctx, col); err != nil {
 			return err
 		}
 	}

@@ -57,8 +57,8 @@ func (r *repairer) recheck() {
 
 // restore quarantines the damaged files of a table, and copies its chunks from other nodes. If
 // these do not have all chunks, it changes nothing.
-func (r *repairer) restore(t *tableRepair) error {
-	kept, _ := r.node.askDurableChunks(r.ctx, t.ID(), r.node.Members())
+func (r *repairer) restore(ctx context.Context, t *tableRepair) error {
+	kept, _ := r.node.askDurableChunks(ctx, t.ID(), r.node.Members())
 	if len(kept) == 0 {
 		return fmt.Errorf("no other node keeps the table: %w", t.damage)
 	}
@@ -85,12 +85,12 @@ func (r *repairer) restore(t *tableRepair) error {
 	if err := t.stored.replaceValues(newRemoteValues(r.node.remote, t.content.manifest), nil); err != nil {
 		return err
 	}
-	fresh, err := r.node.TableOf(r.ctx, t.ID())
+	fresh, err := r.node.TableOf(ctx, t.ID())
 	if err != nil {
 		return err
 	}
 	defer fresh.Release()
 	lacks, _ := r.node.misplaced(fresh, t.placed)
 	r.updateProgress(func(p *Repair) { p.Renewed++ })
-	return r.copy(fresh, lacks)
+	return r.copy(ctx, fresh, lacks)
 }

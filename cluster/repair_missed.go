@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -30,7 +32,8 @@ func (r *repairer) copyMissed() {
 		pause := time.Duration(-1)
 		for id, since := range n.missed.Range {
 			err := task.Run(func() error { return r.copyLoneReplicas(id.(string)) })
-			if err == nil || IsDiskError(err) || time.Since(since.(time.Time)) > r.delay {
+			isFinal := err == nil || IsDiskError(err) || errors.Is(err, errKilled)
+			if isFinal || time.Since(since.(time.Time)) > r.delay {
 				n.missed.Delete(id) // the rest is for the next repair
 			} else {
 				pause = missedRetry
@@ -49,7 +52,8 @@ func (r *repairer) copyLoneReplicas(id string) error {
 	defer r.node.copying.unlock()
 	n := r.node
 	// A node that was paused may still be receiving the piece, and a copy would write the same files.
-	release, free := n.tryLockHere(r.ctx, locks.Storing.Of(id))
+	l := locks.Storing.Of(id)
+	release, free := n.tryLockHere(r.ctx, l)
 	if !free {
 		return fmt.Errorf("table %s is being loaded", id)
 	}
@@ -77,7 +81,7 @@ func (r *repairer) copyLoneReplicas(id string) error {
 	if _, nothing := t.content.values.(*remoteValues); !nothing && len(lone) == 0 {
 		return nil
 	}
-	err = r.copy(t, lone)
+	err = n.runRepair(r.ctx, aboutTable(t.name), func(ctx context.Context) error { return r.copy(ctx, t, lone) }, l)
 	if r.gone(id) {
 		return nil
 	}

@@ -1,10 +1,12 @@
 package cluster
 
 import (
+	"context"
 	"errors"
 	"sync/atomic"
 	"time"
 
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -45,7 +47,11 @@ func (r *repairer) scrub() {
 	for r.ctx.Err() == nil {
 		next := time.Now().Add(scrubInterval)
 		for _, e := range r.node.livePieces() {
-			_ = task.Run(func() error { return r.scrubTable(e.ID) }) // else it is gone, or the repairer finds out
+			// After other errors the table is gone, or the repairer finds out.
+			if err := task.Run(func() error { return r.scrubTable(e.ID) }); errors.Is(err, errKilled) {
+				next = time.Now().Add(scrubInterval)
+				break
+			}
 		}
 		r.wait(nil, nil, max(0, time.Until(next)))
 	}
@@ -57,9 +63,13 @@ func (r *repairer) scrubTable(id string) error {
 		return err
 	}
 	defer t.Release()
-	err = t.content.values.Verify(func(bytes int64) error {
-		r.wait(nil, nil, r.node.pace.pause(bytes))
-		return r.ctx.Err()
+	// It has no job, because it mostly sleeps.
+	b := background{kind: activity.Repair, text: "scrubbing of " + aboutTable(t.name)}
+	err = r.node.runListed(r.ctx, b, func(ctx context.Context) error {
+		return t.content.values.Verify(func(bytes int64) error {
+			task.Sleep(ctx, r.node.pace.pause(bytes))
+			return ctx.Err()
+		})
 	})
 	if errors.Is(err, ErrCorrupt) && t.content.damageOf() == nil { // otherwise the table may be new by now
 		t.stored.markDamaged(err) // the table may have other chunks by now

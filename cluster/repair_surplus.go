@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -52,14 +53,14 @@ func (w *withdrawals) of(id string) map[int]bool {
 var errUnconfirmed = errors.New("surplus chunks stay for now, because not all of their homes have them yet")
 
 // remove removes the surplus chunks of a table that all their homes have.
-func (r *repairer) remove(t *tableRepair) error {
+func (r *repairer) remove(ctx context.Context, t *tableRepair) error {
 	n, m := r.node, t.content.manifest
 	// Others were withdrawn before. They may be gone already, if their removal failed half way.
 	added := map[int]bool{}
 	for _, i := range t.surplus {
 		added[i] = n.withdrawn.add(m.ID, m.Chunks[i])
 	}
-	confirmed := r.confirmed(t)
+	confirmed := r.confirmed(ctx, t)
 	removed := map[int]bool{}
 	for _, i := range t.surplus {
 		if confirmed[i] {
@@ -111,8 +112,8 @@ func (r *repairer) shrink(t *tableRepair, removed map[int]bool) error {
 
 // confirmed asks the homes of the surplus chunks, and returns the chunks that all their homes have.
 // Of a patch for all nodes, the usual replicas are enough: the others may know its bases.
-func (r *repairer) confirmed(t *tableRepair) map[int]bool {
-	kept, _ := r.node.askDurableChunks(r.ctx, t.ID(), r.members)
+func (r *repairer) confirmed(ctx context.Context, t *tableRepair) map[int]bool {
+	kept, _ := r.node.askDurableChunks(ctx, t.ID(), r.members)
 	confirmed := map[int]bool{}
 	for _, i := range t.surplus {
 		homes := t.placed.homes(t.content.manifest.Chunks[i])

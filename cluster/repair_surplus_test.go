@@ -271,7 +271,7 @@ func (n *Node) copyLacks() error {
 	tables, err := n.repair.tables()
 	for _, t := range tables {
 		if len(t.missing) > 0 {
-			err = storage.WithCleanup(err, n.repair.copy(t.Table, t.missing))
+			err = storage.WithCleanup(err, n.repair.copy(n.repair.ctx, t.Table, t.missing))
 		}
 		err = storage.WithCleanup(err, t.Release())
 	}

@@ -25,14 +25,18 @@ func (r *repairer) values() error {
 		errs = nil
 	}
 	for part := range slices.Chunk(keys, keysPerRequest) {
-		errs = errors.Join(errs, r.someValues(part))
+		repair := func(ctx context.Context) error { return r.someValues(ctx, part) }
+		errs = errors.Join(errs, r.node.runRepair(r.ctx, "key-value pairs", repair))
+		if errors.Is(errs, errKilled) {
+			break
+		}
 	}
 	r.valuesHealthy = errs == nil
 	return errs
 }
 
-func (r *repairer) someValues(keys []Key) error {
-	held, err := r.held(keys)
+func (r *repairer) someValues(ctx context.Context, keys []Key) error {
+	held, err := r.held(ctx, keys)
 	if err != nil {
 		return err
 	}
@@ -40,13 +44,13 @@ func (r *repairer) someValues(keys []Key) error {
 	for i, k := range keys {
 		if at := held[k.Home]; at != nil && !at[i] {
 			// The value was deleted at its home, or is damaged there. Then reading it repairs it.
-			_, _ = r.node.store.fetch(r.ctx, k.Home, kindGet, k)
+			_, _ = r.node.store.fetch(ctx, k.Home, kindGet, k)
 		}
 		to := r.lacking(k, func(m Member) bool { return held[m.ID][i] })
 		if len(to) == 0 {
 			continue
 		}
-		if err := r.copyValue(k, to); err != nil {
+		if err := r.copyValue(ctx, k, to); err != nil {
 			errs = append(errs, failKey("repair", k, err))
 		}
 	}
@@ -54,14 +58,14 @@ func (r *repairer) someValues(keys []Key) error {
 }
 
 // held returns which of the values each other member has.
-func (r *repairer) held(keys []Key) (map[string][]bool, error) {
+func (r *repairer) held(ctx context.Context, keys []Key) (map[string][]bool, error) {
 	request := appendKeys(nil, keys)
 	held := map[string][]bool{}
 	for _, m := range r.members {
 		if m.ID == r.node.id {
 			continue
 		}
-		b, err := r.node.net.Call(r.ctx, m.ID, kindHold, request)
+		b, err := r.node.net.Call(ctx, m.ID, kindHold, request)
 		if err == nil && len(b) != len(keys) {
 			err = ErrGarbled
 		}
@@ -103,9 +107,9 @@ func (r *repairer) lacking(k Key, has func(Member) bool) []Member {
 }
 
 // copyValue copies a value of this node to members. Meanwhile it cannot change here.
-func (r *repairer) copyValue(k Key, to []Member) error {
+func (r *repairer) copyValue(ctx context.Context, k Key, to []Member) error {
 	s := r.node.store
-	return s.change(r.ctx, k, func(Key) error {
+	return s.change(ctx, k, func(Key) error {
 		v, err := r.node.backend.Get(k)
 		if errors.Is(err, ErrNoValue) { // deleted meanwhile
 			return nil
@@ -114,7 +118,7 @@ func (r *repairer) copyValue(k Key, to []Member) error {
 			return err
 		}
 		for _, m := range to {
-			if err := s.putAt(r.ctx, m.ID, kindCopy, k, v); err != nil {
+			if err := s.putAt(ctx, m.ID, kindCopy, k, v); err != nil {
 				return err
 			}
 		}
