@@ -154,8 +154,10 @@ func TestRepairIsListedAndCanBeKilled(t *testing.T) {
 		must(t, s.load(n, "t"))
 		must(t, s.load(n, "u"))
 		synctest.Wait()
-		net := n.net
-		m.view(0).Network = stuckNetwork{net, kindValues, unstuck}
+		n.repair.close()
+		n.stopLog()
+		n.net = stuckNetwork{n.net, kindValues, unstuck}
+		n.startRepair(repairDelay)
 		m.kill(2)
 		time.Sleep(2 * repairDelay)
 		all := workOf(n, activity.Repair)
