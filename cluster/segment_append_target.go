@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
@@ -101,6 +102,12 @@ func (w *Writer) lockTarget(ctx context.Context) (release func(), err error) {
 		}
 		return release, nil
 	}
+}
+
+// AppendLock returns the lock under which a plain append commits, as users see it. AppendLock is for
+// package engine.
+func (w *Writer) AppendLock() activity.Lock {
+	return w.node.describe(locks.Appending.Of(w.targetName()), w.node.id)
 }
 
 // lockForWriter takes the locks with which tx, which has none, commits the rows of w.

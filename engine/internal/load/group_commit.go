@@ -6,9 +6,11 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/load/conform"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
@@ -30,10 +32,12 @@ type queues struct {
 	waiting map[tableKey][]*waitingCommit
 }
 
-// tableKey is the same for appends whose rows have the same columns of the same table.
+// tableKey is the same for appends whose rows have the same columns of the same table, and that
+// may fail together.
 type tableKey struct {
 	id            string
 	schemaVersion uint64
+	lockTimeout   time.Duration // a group waits for locks as long as its leader
 }
 
 // waitingCommit is a Writer that waits for its turn, or until another has committed its rows.
@@ -65,22 +69,21 @@ func (t *Writer) groupCommit(ctx context.Context) error {
 		return err
 	}
 	me := &waitingCommit{Writer: t, ctx: ctx, arrays: arrays, woken: make(chan struct{})}
-	table, q := tableKey{t.w.Of(), t.w.SchemaVersion()}, &t.loader.queues
+	table, q := tableKey{id: t.w.Of(), schemaVersion: t.w.SchemaVersion()}, &t.loader.queues
+	if work := activity.Of(ctx); work != nil {
+		table.lockTimeout = work.LockTimeout
+	}
 	valid := t.isValid(ctx, arrays)
 	if valid {
 		me.ctx = task.Checked(ctx)
 	} else { // the commit checks the rows, and fails no others
 		me.err = me.lead(nil)
 	}
-	if valid && q.add(table, me) {
-		select {
-		case <-me.woken:
-		case <-ctx.Done():
-			if q.remove(table, me) {
-				return ctx.Err()
-			}
-			<-me.woken // the rows are on their way
+	if valid && q.add(table, me) && !me.awaitTurn(ctx) {
+		if q.remove(table, me) {
+			return ctx.Err()
 		}
+		<-me.woken // the rows are on their way
 	}
 	if me.leads {
 		others := q.take(table)
@@ -96,6 +99,27 @@ func (t *Writer) groupCommit(ctx context.Context) error {
 		t.warnings = t.warningsOf(1, func(_, col int) column.Stats { return me.arrays[col].Stats })
 	}
 	return me.err
+}
+
+// slowGroupCommit is the time after which a wait for other commits is listed as one for a lock.
+// Before that, they probably just wait for the disk.
+const slowGroupCommit = 250 * time.Millisecond
+
+// awaitTurn reports whether c is woken before ctx ends.
+func (c *waitingCommit) awaitTurn(ctx context.Context) bool {
+	slow := time.NewTimer(slowGroupCommit)
+	defer slow.Stop()
+	for {
+		select {
+		case <-c.woken:
+			return true
+		case <-ctx.Done():
+			return false
+		case <-slow.C:
+			stop := activity.Of(ctx).Await(c.w.AppendLock())
+			defer stop()
+		}
+	}
 }
 
 // lead commits the rows of c and of the others. It gives up only when none of them waits any more.
