@@ -208,7 +208,8 @@
 // and Compacting on all nodes. Locks on all nodes are taken in the order of the members. Tests
 // check the order of the kinds, which has three exceptions:
 //
-//   - A transaction locks tables as its statements come, and gives up after deadlockTimeout.
+//   - A transaction locks tables as its statements come, and gives up after deadlockTimeout,
+//     unless it has locked only temporary tables.
 //   - On a node alone it waits for Compacting last. A merge takes no other named lock.
 //   - Without a log it takes its own node's Committing before Appending. Its write lock on all
 //     nodes keeps out those who take them in the other order.

@@ -11,14 +11,14 @@ import (
 	"github.com/eau2db/eau2/internal/tables/names"
 )
 
-// deadlockTimeout is how long a transaction that holds a lock waits for another.
+// deadlockTimeout is how long a transaction that may block others waits for a lock.
 const deadlockTimeout = 5 * time.Second
 
 // Lock takes the write lock of a name until tx ends, and moves the snapshot forward, unless others
 // have appended to a table that tx has read. So call it before reading what the change depends on.
 // All methods that change a table call it. The error is ErrConflict if a table that tx has read has
-// changed, if the snapshot stays and this table has changed, or if tx holds other locks and must
-// wait long. In a cluster it may be ErrNoMajority.
+// changed, if the snapshot stays and this table has changed, or if tx must wait long while it
+// holds other locks than those of temporary tables. In a cluster it may be ErrNoMajority.
 func (tx *Tx) Lock(ctx context.Context, name string) error {
 	return tx.lock(ctx, name, true)
 }
@@ -165,10 +165,22 @@ func (tx *Tx) mayDeadlock(l locks.Lock) bool {
 	if tx.deferred != "" || l.Kind == locks.Committing || awaitsMerge {
 		return false
 	}
-	if l.Kind == locks.Schema || l.Kind == locks.Appending {
-		return slices.ContainsFunc(tx.locked, func(other string) bool { return other != l.Subject })
+	// Another session has no use for a temporary table. If it locks one anyway, it must give up.
+	isWanted := func(held string) bool {
+		return !isTemporary(held) || isTemporary(l.Subject) && names.SchemaOf(held) != names.SchemaOf(l.Subject)
 	}
-	return !tx.locks.IsEmpty()
+	if l.Kind == locks.Schema || l.Kind == locks.Appending {
+		return slices.ContainsFunc(tx.locked, func(other string) bool { return other != l.Subject && isWanted(other) })
+	}
+	return tx.locks.HasAny(func(held locks.Lock) bool { return isWanted(held.Subject) })
+}
+
+func isTemporary(name string) bool { return names.IsTemp(names.SchemaOf(name)) }
+
+// MayBlockOthers reports whether tx has locked more than temporary tables. It never waits.
+// MayBlockOthers is for package engine.
+func (tx *Tx) MayBlockOthers() bool {
+	return tx.locks.HasAny(func(l locks.Lock) bool { return !isTemporary(l.Subject) })
 }
 
 // hold takes a lock until tx ends, and leaves the snapshot where it is.
@@ -288,5 +300,5 @@ func (tx *Tx) locksHere(l locks.Lock) bool {
 		return true
 	}
 	// Only the node of its session appends to a temporary table.
-	return !isOfLeader && names.IsTemp(names.SchemaOf(l.Subject))
+	return !isOfLeader && isTemporary(l.Subject)
 }

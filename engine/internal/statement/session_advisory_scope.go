@@ -3,6 +3,8 @@ package statement
 import (
 	"sync/atomic"
 	"time"
+
+	"github.com/eau2db/eau2/cluster"
 )
 
 const (
@@ -17,8 +19,8 @@ type lockScope struct {
 	ended   bool
 	awaited string // the key of the lock that it waits for, or ""
 
-	acquired atomic.Bool // a lock is newer than the snapshot of the transaction
-	writes   atomic.Bool // the transaction may hold the locks of tables
+	acquired atomic.Bool                // a lock is newer than the snapshot of the transaction
+	writer   atomic.Pointer[cluster.Tx] // the transaction, from its first statement that writes
 
 	busySince atomic.Pointer[time.Time] // nil between the statements of a transaction
 }
@@ -73,16 +75,22 @@ func (s *lockScope) mayBeDeadlocked(began time.Time) bool {
 		case l == nil:
 			return false
 		case l.scope == nil:
-			return overdue && (s.writes.Load() || len(s.keys) > 0)
+			return overdue && (s.mayBlockWriters() || len(s.keys) > 0)
 		case l.scope == s:
 			return waiter != s
 		case l.scope.awaited == "":
 			busy := l.scope.busySince.Load()
-			return overdue && s.writes.Load() && busy != nil && time.Since(*busy) >= deadlockTimeout
+			return overdue && s.mayBlockWriters() && busy != nil && time.Since(*busy) >= deadlockTimeout
 		}
 		waiter = l.scope
 	}
 	return false
+}
+
+// mayBlockWriters reports whether the transaction has locked a table that others may wait for.
+func (s *lockScope) mayBlockWriters() bool {
+	tx := s.writer.Load()
+	return tx != nil && tx.MayBlockOthers()
 }
 
 // keepFirst releases all but the first n locks.

@@ -201,7 +201,7 @@ func (t *Transaction) do(ctx context.Context, writes bool, f func(context.Contex
 	locks.busySince.Store(new(time.Now()))
 	defer locks.busySince.Store(nil)
 	if writes {
-		locks.writes.Store(true)
+		locks.writer.Store(t.tx)
 	}
 	err := t.refresh()
 	if err == nil && !t.seesLatest() && locks.acquired.Swap(false) {
@@ -259,7 +259,7 @@ func (s *statement) runInSession(st syntax.Statement) (r *Result, err error) {
 		if p.Access == syntax.Writes {
 			ctx = writer{session: s.session, statement: s}.attach(ctx)
 		}
-		if p.Access == syntax.Writes || tx != nil && t.advisory.Load().writes.Load() {
+		if p.Access == syntax.Writes || tx != nil && t.advisory.Load().writer.Load() != nil {
 			schedule.JobOf(ctx).NoteLocks()
 		}
 		s.ctx, s.planner.tables.tx = ctx, tx

@@ -54,6 +54,26 @@ func TestADeadlockOverAnAdvisoryLockHasOneVictim(t *testing.T) {
 	}
 }
 
+func TestATransactionWithOnlyTemporaryTablesWaitsWithoutALimit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := OpenEngine(t, Options{})
+		Expect(t, e, "CREATE TABLE t AS SELECT 7 AS a")
+		idle := transactionAfter(t, e, "UPDATE t SET a = a + 1")
+		busy := transactionAfter(t, e, "SELECT pg_advisory_xact_lock(1)")
+		var waiting sync.WaitGroup
+		waiting.Go(func() { Expect(t, busy, "UPDATE t SET a = a + 1\nCOMMIT") })
+		for _, wait := range []string{"SELECT pg_advisory_xact_lock(1)", "UPDATE t SET a = a + 1"} {
+			conn := ownSession(t, e)
+			Expect(t, conn, "BEGIN\nCREATE TEMP TABLE own AS SELECT 1 AS a")
+			waiting.Go(func() { Expect(t, conn, wait+"\nCOMMIT") })
+		}
+		<-time.After(20 * time.Second)
+		Expect(t, idle, "COMMIT")
+		waiting.Wait()
+		Expect(t, e, "FROM t => 10")
+	})
+}
+
 func TestAnAdvisoryLockDoesNotMakeAReaderConflict(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	Expect(t, e, "CREATE TABLE t AS SELECT 7 AS a")
