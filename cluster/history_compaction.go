@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
@@ -44,15 +45,18 @@ func (t *Table) anySmallRun() []chunkRange {
 func (n *Node) compactHistory(ctx context.Context, id string) error {
 	if !n.historyIsDue(id) {
 		return nil
-	} else if err := n.thinHistory(ctx, id); err != nil {
-		return err
 	}
-	for range maxFormerMerges {
-		if merged, err := n.mergeFormerChunks(ctx, id); !merged {
+	return n.runCompaction(ctx, id, func(ctx context.Context) error {
+		if err := n.thinHistory(ctx, id); err != nil {
 			return err
 		}
-	}
-	return nil
+		for range maxFormerMerges {
+			if merged, err := n.mergeFormerChunks(ctx, id); !merged {
+				return err
+			}
+		}
+		return nil
+	})
 }
 
 // historyIsDue reports whether the version of a table has reached a multiple of
@@ -70,11 +74,12 @@ func (n *Node) historyIsDue(id string) bool {
 
 // mergeFormerChunks merges or bundles some, if that is due.
 func (n *Node) mergeFormerChunks(ctx context.Context, id string) (merged bool, err error) {
-	release, free := n.locks.tryLock(lockRewriting + id)
+	release, free := n.tryLockHere(ctx, locks.Rewriting.Of(id))
 	if !free {
 		return false, nil
 	}
 	defer release()
+	ctx = locks.Holding(ctx, locks.Rewriting.Of(id))
 	now := n.Snapshot()
 	present := now.logged.Get(id)
 	if storage.HistoryOf(present).PieceCount() < compactionFanIn {

@@ -1,10 +1,13 @@
 package cluster
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -13,10 +16,6 @@ import (
 
 // missedRetry is the pause after which it tries again: an entry may come before its node answers.
 const missedRetry = 500 * time.Millisecond
-
-// lockStoring precedes the id of a piece. A node that was paused may still be receiving that when
-// the entry comes, and a copy would write the same files.
-const lockStoring = "\xffstoring "
 
 // noteMissed notes a piece that was not prepared here. n.mu must be held.
 func (n *Node) noteMissed(id string) {
@@ -33,7 +32,8 @@ func (r *repairer) copyMissed() {
 		pause := time.Duration(-1)
 		for id, since := range n.missed.Range {
 			err := task.Run(func() error { return r.copyLoneReplicas(id.(string)) })
-			if err == nil || IsDiskError(err) || time.Since(since.(time.Time)) > r.delay {
+			isFinal := err == nil || IsDiskError(err) || errors.Is(err, errKilled)
+			if isFinal || time.Since(since.(time.Time)) > r.delay {
 				n.missed.Delete(id) // the rest is for the next repair
 			} else {
 				pause = missedRetry
@@ -51,7 +51,9 @@ func (r *repairer) copyLoneReplicas(id string) error {
 	}
 	defer r.node.copying.unlock()
 	n := r.node
-	release, free := n.locks.tryLock(lockStoring + id)
+	// A node that was paused may still be receiving the piece, and a copy would write the same files.
+	l := locks.Storing.Of(id)
+	release, free := n.tryLockHere(r.ctx, l)
 	if !free {
 		return fmt.Errorf("table %s is being loaded", id)
 	}
@@ -79,7 +81,7 @@ func (r *repairer) copyLoneReplicas(id string) error {
 	if _, nothing := t.content.values.(*remoteValues); !nothing && len(lone) == 0 {
 		return nil
 	}
-	err = r.copy(t, lone)
+	err = n.runRepair(r.ctx, aboutTable(t.name), func(ctx context.Context) error { return r.copy(ctx, t, lone) }, l)
 	if r.gone(id) {
 		return nil
 	}
