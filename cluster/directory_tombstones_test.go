@@ -3,12 +3,22 @@ package cluster
 import (
 	"math/rand/v2"
 	"slices"
+	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
+
+// failTombstoneFile leaves each tombstone in a file of its own.
+func failTombstoneFile(op vfstest.Op) error {
+	if op.Changes() && strings.Contains(op.Name, "eau2.dropped") {
+		return syscall.EIO
+	}
+	return nil
+}
 
 // A node remembers many dropped tables in one file, whether it hears of them at once or one by one,
 // and crashes lose none.
@@ -40,6 +50,7 @@ func TestManyTombstonesAreRetained(t *testing.T) {
 			must(t, err)
 			must(t, small.load(n, "t"))
 			if !together {
+				disk.Fail(failTombstoneFile)
 				for _, e := range dropped {
 					must(t, n.backend.PutEntry(e))
 				}
@@ -51,11 +62,11 @@ func TestManyTombstonesAreRetained(t *testing.T) {
 			} else {
 				n, err = openDisk(disk)
 			}
+			if n != nil {
+				_ = n.Close() // it waits for the compaction
+			}
 			done = !died()
 			disk.Fail(nil)
-			if n != nil {
-				_ = n.Close()
-			}
 			if err == nil || !together {
 				check(disk.Crash(vfstest.Some, rand.New(rand.NewPCG(uint64(change), 1))), change)
 			}
@@ -89,4 +100,28 @@ func TestReplacedTableAmongManyDroppedOnes(t *testing.T) {
 		}
 		must(t, n.Close())
 	}
+}
+
+func TestTheNodesOfAClusterCompactTombstonesWhileTheyRun(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+		ctx := t.Context()
+		putNumbers(t, ctx, m[0].node.Create, "gone", 0, 1)
+		m[2].leave() // it keeps the table
+		must(t, m[0].node.Drop(ctx, "gone"))
+		for i := range storage.TombstoneBatch {
+			putNumbers(t, ctx, m[i%2].node.Create, "scratch", 0, 1)
+			must(t, m[i%2].node.Drop(ctx, "scratch"))
+		}
+		w.heal()
+		for _, host := range m[:2] {
+			if files := host.disk.Files(dataDir); len(files) > 20 {
+				t.Errorf("%s has %d files", host.name, len(files))
+			}
+			host.crash()
+			must(t, host.start())
+		}
+		must(t, m[2].start())
+		w.heal()
+		w.wantTables("t[0 1 2 3]")
+	})
 }

@@ -44,6 +44,7 @@ type Directory struct {
 	unfinished []Entry // supersessions that only the entries of the replacements had, when the directory was opened
 
 	reserve    spaceReserve
+	tombstones tombstones
 	log        commitLog
 	overridden []Entry // the entries that the log overrode at the opening
 	ended      []Edit  // drops of tables that were replaced, which the log had not heard of then
@@ -52,7 +53,6 @@ type Directory struct {
 	packs        map[string][]string    // the files of each table, by id
 	pending      map[string]*packWriter // packs that wait for the entry of their table, by its id
 	hasEntryFile map[string]bool        // ids with a file for their entry, also of dropped tables
-	tombstones   map[string]bool        // ids of dropped tables in tombstoneFile
 	leftovers    map[string]bool        // packs that could not be removed; RemoveDamaged and Open try again
 	broken       error                  // a change ended half way, so the state of the files is unknown
 }
@@ -76,6 +76,7 @@ func OpenDirectory(fs vfs.FS, path string, unpacked *Cache) (*Directory, error) 
 	if err := d.recover(); err != nil {
 		return nil, WithCleanup(err, d.Close())
 	}
+	d.startCompactions()
 	return d, nil
 }
 
@@ -168,7 +169,6 @@ func (d *Directory) recover() error {
 	if err := d.removeObsolete(); err != nil {
 		return err
 	}
-	d.compactTombstones()
 	// Files are removed below because of the entries read above. Sync those first: otherwise a
 	// crash could bring back the entry of a dropped table, but not its values.
 	if err := d.fs.SyncDir(d.path); err != nil {
@@ -190,12 +190,12 @@ func (d *Directory) readEntries(files []string) (all bool) {
 	superseded := map[string]Entry{} // keyed by id
 	d.readTombstones()
 	for _, f := range files {
-		if kind, id := Classify(f); kind == entrySuffix && !d.tombstones[id] {
+		if kind, id := Classify(f); kind == entrySuffix && !d.tombstones.compacted[id] {
 			d.hasEntryFile[id] = true
 		}
 	}
 	for _, f := range files {
-		if _, id := Classify(f); d.tombstones[id] {
+		if _, id := Classify(f); d.tombstones.compacted[id] {
 			continue
 		}
 		stored, id, err := d.readEntryIn(f)
@@ -293,7 +293,7 @@ func (d *Directory) removeObsolete() error {
 		if err := d.fs.Remove(d.file(id + entrySuffix)); err != nil && d.hasEntryFile[id] {
 			return InFile(d.file(id+entrySuffix), fmt.Errorf("remove what an interrupted change left: %w", err))
 		}
-		delete(d.hasEntryFile, id)
+		d.forgetEntryFiles(id)
 		all.Delete(id)
 	}
 	d.entries = slices.Collect(all.All())
@@ -312,7 +312,7 @@ func (d *Directory) removeLeftovers(files []string) error {
 		kind, id := Classify(f)
 		if kind == packSuffix {
 			d.packs[id] = append(d.packs[id], d.file(f))
-		} else if kind == tempSuffix || kind == entrySuffix && d.tombstones[id] {
+		} else if kind == tempSuffix || kind == entrySuffix && d.tombstones.compacted[id] {
 			if err := d.unlink(f); err != nil {
 				return err
 			}
@@ -392,6 +392,7 @@ func Classify(file string) (kind, id string) {
 func (d *Directory) file(name string) string { return filepath.Join(d.path, name) }
 
 func (d *Directory) Close() error {
+	d.stopCompactions()
 	d.unmapping.wait()
 	if d.lock == nil {
 		return nil
@@ -470,6 +471,15 @@ func (d *Directory) addFile(name string, content []byte) error {
 		return err
 	}
 	return d.undo(name, err)
+}
+
+// replaceFile is writeAtomically for a file that exists.
+func (d *Directory) replaceFile(name string, content []byte) error {
+	changed, err := d.writeAtomically(name, content)
+	if err != nil && changed { // the old file or the new one may be there
+		return d.poison(err)
+	}
+	return err
 }
 
 // undo removes a new file that may be there in spite of err, and returns err.

@@ -117,7 +117,11 @@ func (d *Directory) PutEntries(entries []Entry) error {
 		if err := d.PutEntries(live); err != nil {
 			return err
 		}
-		return d.appendTombstones(dropped)
+		ids := make([]string, len(dropped))
+		for i, e := range dropped {
+			ids[i] = e.ID
+		}
+		return d.compactTombstones(ids)
 	}
 	var g task.Group
 	g.SetLimit(syncConcurrency)
@@ -148,11 +152,7 @@ func (d *Directory) PutEntries(entries []Entry) error {
 	if err := d.fs.SyncDir(d.path); err != nil {
 		return d.poison(InFile(d.path, err))
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	for _, e := range entries {
-		d.hasEntryFile[e.ID] = true
-	}
+	d.noteEntryFiles(entries...)
 	return nil
 }
 
@@ -206,7 +206,7 @@ func (d *Directory) putEntry(e Entry, supersedes ...Entry) error {
 	}
 	file, frame := e.ID+entrySuffix, e.frame(supersedes...)
 	d.mu.Lock()
-	known, open, dropped := d.hasEntryFile[e.ID], d.pending[e.ID], d.tombstones[e.ID]
+	known, open, dropped := d.hasEntryFile[e.ID], d.pending[e.ID], d.tombstones.compacted[e.ID]
 	delete(d.pending, e.ID)
 	d.mu.Unlock()
 	if dropped {
@@ -215,19 +215,14 @@ func (d *Directory) putEntry(e Entry, supersedes ...Entry) error {
 	if open != nil {
 		return d.publishPack(e.ID, open, frame)
 	}
+	write := d.addFile
 	if known {
-		changed, err := d.writeAtomically(file, frame)
-		if err != nil && changed { // the old file or the new one may be there
-			return d.poison(err)
-		}
+		write = d.replaceFile
+	}
+	if err := write(file, frame); err != nil {
 		return err
 	}
-	if err := d.addFile(file, frame); err != nil {
-		return err
-	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.hasEntryFile[e.ID] = true
+	d.noteEntryFiles(e)
 	return nil
 }
 
@@ -358,9 +353,7 @@ func (d *Directory) DeleteEntry(id string) error {
 		return d.poison(err)
 	}
 	d.forgetDrops(id)
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	delete(d.hasEntryFile, id)
+	d.forgetEntryFiles(id)
 	return nil
 }
 
@@ -375,9 +368,7 @@ func (d *Directory) DiscardEntry(id string) {
 	if d.writable() != nil || !d.hasFile(id) || d.syncCommitIndex() != nil || d.fs.Remove(d.file(id+entrySuffix)) != nil {
 		return
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	delete(d.hasEntryFile, id)
+	d.forgetEntryFiles(id)
 }
 
 func (d *Directory) Orphans() []string { return d.orphans }

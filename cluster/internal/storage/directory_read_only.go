@@ -90,7 +90,7 @@ func (d *Directory) Reload() (read bool, err error) {
 // isNewEntry reports whether a file is an entry that readEntries has not seen.
 func (d *Directory) isNewEntry(file string) bool {
 	kind, id := Classify(file)
-	return kind == entrySuffix && !d.hasEntryFile[id] && !d.tombstones[id]
+	return kind == entrySuffix && !d.hasEntryFile[id] && !d.isCompacted(id)
 }
 
 // packsOf returns the files of a table. A node that only reads must look for them each time.

@@ -18,7 +18,7 @@ const (
 
 // spaceReserve is the state of the reserveFile.
 type spaceReserve struct {
-	freed  sync.RWMutex // keeps CheckSpace from taking the freed space; it comes before mu
+	freed  sync.RWMutex // keeps other writes from taking the freed space; it comes before mu
 	mu     sync.Mutex   // comes after that of the log, and before that of the Directory
 	wanted bool
 	whole  bool // the file is known to have reserveSize
@@ -75,10 +75,9 @@ func (d *Directory) withReserve(write func() error) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	d.unmapping.wait()
-	if d.fs.Remove(d.file(reserveFile)) != nil {
-		return err
+	if d.fs.Remove(d.file(reserveFile)) == nil { // else a holder of freed may have had its space
+		r.wanted, r.whole = true, false
+		_ = d.fs.SyncDir(d.path) // some file systems reuse the blocks only after this
 	}
-	r.wanted, r.whole = true, false
-	_ = d.fs.SyncDir(d.path) // some file systems reuse the blocks only after this
 	return write()
 }

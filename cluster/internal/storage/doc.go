@@ -141,5 +141,7 @@
 //     the end the node file changes first, and then the log is removed.
 //   - Pieces come before the record that lists them. Entries and packs go after the record that
 //     makes them obsolete. The log remembers a drop until the entry is gone.
+//   - A tombstone loses its own file after eau2.dropped has its id durably. [OpenReadOnly] lists the
+//     files before it reads eau2.dropped, and starts again if one is gone.
 //   - OpenDirectory repairs and syncs the log before it removes anything because of it.
 package storage
