@@ -396,7 +396,8 @@
 // returns when a probe is quick again.
 //
 // A leader whose disk has returned an error hands over, because it runs compaction and retention.
-// Repair leaves out a node that keeps restarting (repair_members.go).
+// Repair leaves out a node that keeps restarting (repair_members.go). A node whose directory
+// refuses further changes (see "Guarantees") stays sick until it is restarted.
 //
 // Nodes ask each other for the time when the members change, and when they need it (node_clock.go).
 // A commit has the time on which a majority of the voters agrees, and whatever expires uses

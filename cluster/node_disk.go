@@ -92,6 +92,14 @@ func (d *disk) setStall(since time.Time) {
 // hasFailed reports whether the disk has returned an error within failureMemory.
 func (d *disk) hasFailed() bool { return time.Since(d.monitor.Status().FailedAt) < failureMemory }
 
+// broken returns the error since which the node takes no changes until it is restarted, or nil.
+func (d *disk) broken() error {
+	if d.directory == nil {
+		return nil
+	}
+	return d.directory.Broken()
+}
+
 // startDiskWatch starts to watch the disk, if the node has one.
 func (n *Node) startDiskWatch() {
 	d := n.disk
@@ -103,6 +111,7 @@ func (n *Node) startDiskWatch() {
 	var ctx context.Context
 	ctx, d.stop = context.WithCancel(context.Background())
 	d.watchers.Go(func() { n.watchDisk(ctx) })
+	d.watchers.Go(func() { n.logIfBroken(ctx) })
 	d.watchers.Go(func() { d.probeOnRequest(ctx) })
 }
 
@@ -148,6 +157,16 @@ func (n *Node) watchDisk(ctx context.Context) {
 			lateTicks = 0
 		}
 		before = now
+	}
+}
+
+// logIfBroken tells the operator when the directory needs a restart, unless ctx ends first.
+func (n *Node) logIfBroken(ctx context.Context) {
+	select {
+	case <-n.disk.directory.Poisoned():
+		n.logger().Error("this node takes no changes until it is restarted: check its disk, and restart it",
+			"error", n.disk.broken())
+	case <-ctx.Done():
 	}
 }
 

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 )
 
@@ -39,18 +40,27 @@ func (n *Node) Vitals(ctx context.Context) Vitals {
 
 // diskProblem says what is wrong with the disk of this node, or returns "".
 func (n *Node) diskProblem(probe diskProbe) string {
-	switch {
+	switch broken := n.disk.broken(); {
+	case broken != nil:
+		return fmt.Sprintf("a write to its disk has failed (%v), and it takes no changes until it is restarted: "+
+			"check the disk, and restart the node", diskCause(broken))
 	case n.disk.isStalled():
 		return errDiskHangs.Error()
-	case probe.err == nil:
-		return ""
+	case probe.err != nil:
+		return fmt.Sprintf("its disk stores nothing more: %v; it recovers without a restart once the disk does",
+			diskCause(probe.err))
 	}
+	return ""
+}
+
+// diskCause returns the error of the system in err, since the name of a file would only confuse.
+func diskCause(err error) error {
 	for _, cause := range diskErrors {
-		if errors.Is(probe.err, cause) { // the name of the probe's file would only confuse
-			probe.err = cause
+		if errors.Is(err, cause) {
+			return cause
 		}
 	}
-	return "its disk stores nothing more: " + probe.err.Error()
+	return err
 }
 
 // problems returns the texts that are not empty.

@@ -3,6 +3,8 @@ package cluster
 import (
 	"context"
 	"errors"
+	"log/slog"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -203,7 +205,7 @@ func TestALeaderWithAFullDiskHandsOverItsCompactions(t *testing.T) {
 		if m[1].node.Vitals(t.Context()).Compactions+m[2].node.Vitals(t.Context()).Compactions == 0 {
 			t.Error("nothing is compacted")
 		}
-		if got := m[1].problemOf(m[0]); !strings.Contains(got, "no space left") {
+		if got := m[1].problemOf(m[0]); !containsAll(got, "no space left", "without a restart") {
 			t.Errorf("its problem is %q", got)
 		}
 		m[0].disk.Fail(nil)
@@ -211,6 +213,100 @@ func TestALeaderWithAFullDiskHandsOverItsCompactions(t *testing.T) {
 		if got := m[1].problemOf(m[0]); got != "" {
 			t.Errorf("with room, its problem is %q", got)
 		}
+	})
+}
+
+func containsAll(s string, parts ...string) bool {
+	return !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(s, part) })
+}
+
+// failOnce fails the next operation of a kind on a file, or on the directory if file is "".
+func failOnce(disk *vfstest.Disk, kind, file string) {
+	failed := false
+	disk.Fail(func(op vfstest.Op) error {
+		if failed || op.Kind != kind || op.Name != filepath.Join(dataDir, file) {
+			return nil
+		}
+		failed = true
+		return syscall.EIO
+	})
+}
+
+// restartWithLog restarts a node, and returns what it logs from then on. Read that once it stops.
+func (m *machine) restartWithLog() *strings.Builder {
+	log := new(strings.Builder)
+	m.leave()
+	m.log = slog.New(slog.NewTextHandler(log, nil))
+	must(m.w.t, m.start())
+	m.w.heal()
+	m.log = nil
+	return log
+}
+
+// restartAsTold checks that a node stays sick and says what to do, and then does that.
+func (m *machine) restartAsTold(asker *machine, log *strings.Builder) {
+	t := m.w.t
+	time.Sleep(2 * failureMemory)
+	if got := asker.problemOf(m); !containsAll(got, "input/output error", "until it is restarted", "restart the node") {
+		t.Errorf("its problem is %q", got)
+	}
+	if err := m.node.backend.CheckSpace(); !IsDiskError(err) || !strings.Contains(err.Error(), "restart the node") {
+		t.Errorf("a further write: %v", err)
+	}
+	m.crash()
+	if strings.Count(log.String(), "until it is restarted: check its disk") != 1 {
+		t.Errorf("it has logged:\n%s", log)
+	}
+	must(t, m.start())
+	m.w.heal()
+	if got := asker.problemOf(m); got != "" {
+		t.Errorf("after a restart its problem is %q", got)
+	}
+}
+
+func TestASingleNodeAsksForARestartAfterAFailedSyncOfItsLog(t *testing.T) {
+	inWorld(t, 1, func(t *testing.T, w *world, all []*machine) {
+		m, ctx := all[0], t.Context()
+		log := m.restartWithLog()
+		failOnce(m.disk, "sync", "eau2.log")
+		first := deleting(t, m.node, 0).Commit(ctx)
+		wantErr(t, first, ErrUnknownOutcome)
+		for _, err := range []error{first, m.node.Drop(ctx, "t")} {
+			if err == nil || !containsAll(err.Error(), "input/output error", "restart the node") {
+				t.Errorf("a change: %v", err)
+			}
+		}
+		wantRows(t, ctx, m.node, 0, 1, 2, 3)
+		m.restartAsTold(m, log)
+		m.delete(0) // the first attempt may have taken effect
+		m.delete(1)
+		w.wantTables("t[2 3]")
+	})
+}
+
+func TestANodeOfAClusterAsksForARestartAfterAFailedSyncOfItsDirectory(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+		putNumbers(t, t.Context(), m[0].node.Create, "u", 0, 1)
+		log := m[1].restartWithLog()
+		failOnce(m[1].disk, "syncdir", "")
+		must(t, m[0].node.Drop(t.Context(), "u"))
+		m[0].delete(0)
+		m[1].restartAsTold(m[2], log)
+		m[1].delete(1)
+		w.wantTables("t[2 3]")
+	})
+}
+
+func TestANodeOfAClusterRecoversFromAFailedSyncOfItsLog(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+		failOnce(m[1].disk, "sync", "eau2.log")
+		m[0].delete(0)
+		w.heal()
+		if got := m[0].problemOf(m[1]); got != "" || m[1].node.disk.monitor.Status().Failure == nil {
+			t.Errorf("no sync has failed, or the problem is %q", got)
+		}
+		m[1].delete(1)
+		w.wantTables("t[2 3]")
 	})
 }
 

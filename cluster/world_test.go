@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/base32"
@@ -57,6 +58,8 @@ type world struct {
 
 // machine is a host with a disk, and perhaps a running node.
 type machine struct {
+	log *slog.Logger // replaces worldLog from the next start on; may be nil
+
 	w    *world
 	name string
 	ip   string
@@ -218,7 +221,7 @@ func (m *machine) join(ctx context.Context, n *Node, seeds []string) error {
 	dead := new(atomic.Bool)
 	m.dead = dead
 	return n.Join(ctx, JoinPeers(Peer{
-		Name: m.name, Data: fmt.Sprintf("%s:%d", m.ip, dataPort), Seeds: seeds, Log: worldLog(m.name),
+		Name: m.name, Data: fmt.Sprintf("%s:%d", m.ip, dataPort), Seeds: seeds, Log: cmp.Or(m.log, worldLog(m.name)),
 		Listener: l, Transport: transport, Resolve: m.w.network.Resolve, RealTime: m.w.realTime,
 		Dial: func(ctx context.Context, address string) (net.Conn, error) {
 			if dead.Load() {

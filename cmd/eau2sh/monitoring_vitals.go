@@ -20,7 +20,7 @@ func vitalsCollector(vitals func(context.Context) cluster.Vitals) prometheus.Col
 			out <- prometheus.MustNewConstMetric(describe(name, help), prometheus.CounterValue, float64(value))
 		}
 		v := vitals(context.Background())
-		gauge("node_sick", "1 if the disk of this node hangs or is full, or its clock is wrong.", oneIf(v.Problems != nil))
+		gauge("node_sick", "1 if the disk of this node hangs, fails or is full, or its clock is wrong.", oneIf(v.Problems != nil))
 		gauge("disk_hangs", "1 if the disk of this node hangs.", oneIf(v.DiskHangs))
 		if v.FreeBytes >= 0 {
 			gauge("disk_free_bytes", "Free space on the disk of the directory.", float64(v.FreeBytes))

@@ -31,8 +31,8 @@ func newStatusCommand() *cobra.Command {
              ("few"), those of them that no live node has ("none"), and the copies that are too many ("surplus")
 
 It then says how many nodes may fail at once. It warns if no majority of the voters is up, if there is no leader, if logs
-have diverged, if there is a second cluster, or if a node is sick: its disk hangs or is full, or its clock is wrong. The
-exit code is 0 then, too.`,
+have diverged, if there is a second cluster, or if a node is sick: its disk hangs, fails or is full, or its clock is
+wrong. The exit code is 0 then, too. A sick node recovers when the cause is gone, unless the warning says to restart it.`,
 		Example: "  eau2sh status --connect " + defaultAddr,
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {

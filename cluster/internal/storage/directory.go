@@ -43,6 +43,7 @@ type Directory struct {
 	warnings   []string
 	unfinished []Entry // supersessions that only the entries of the replacements had, when the directory was opened
 
+	poisoned   chan struct{} // closed when broken is set
 	reserve    spaceReserve
 	tombstones tombstones
 	log        commitLog
@@ -84,7 +85,7 @@ func newDirectory(fs vfs.FS, path string, unpacked *Cache) *Directory {
 	d := &Directory{
 		fs: fs, path: path, PackSize: packSize, LogSize: logSize, unpacked: unpacked,
 		packs: map[string][]string{}, pending: map[string]*packWriter{}, hasEntryFile: map[string]bool{}, damaged: map[string]EntryDamage{},
-		leftovers: map[string]bool{},
+		leftovers: map[string]bool{}, poisoned: make(chan struct{}),
 	}
 	d.log.logContent = emptyLog()
 	d.log.current.Store(d.log.state)
@@ -428,23 +429,40 @@ func (d *Directory) writable() error {
 	if d.lock == nil {
 		return ErrReadOnly
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.broken != nil {
-		return fmt.Errorf("the directory accepts no changes until it is opened again, because a change ended half way: %w", d.broken)
+	if cause := d.Broken(); cause != nil {
+		return fmt.Errorf("an earlier write has failed: %w; %s", cause, needsRestart)
 	}
 	return nil
 }
 
-// poison refuses further changes, because one failed with err but may have taken effect.
+// needsRestart ends the errors of a directory that is broken.
+const needsRestart = "the directory takes no changes until it is opened again: " +
+	"check the disk, and restart the node or program"
+
+// poison refuses further changes, because one failed with err but may have taken effect. Another
+// sync could not tell: the system may have dropped the pages that it failed to write.
 func (d *Directory) poison(err error) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.broken == nil {
 		d.broken = err
+		close(d.poisoned)
 	}
-	return err
+	if inner, ok := err.(*Error); ok { // callers take over its fields
+		return Wrap(*inner, fmt.Errorf("%w; %s", inner.Err, needsRestart))
+	}
+	return fmt.Errorf("%w; %s", err, needsRestart)
 }
+
+// Broken returns the error since which d takes no changes until it is opened again, or nil.
+func (d *Directory) Broken() error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.broken
+}
+
+// Poisoned returns a channel that is closed when Broken has an error.
+func (d *Directory) Poisoned() <-chan struct{} { return d.poisoned }
 
 // writeAtomically writes a small file: under a temporary name, synced, then renamed. If that fails,
 // changed reports whether the new content may be there nevertheless.
