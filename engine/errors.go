@@ -10,18 +10,20 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/optionerr"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // Errors that a program may have to tell apart. errors.Is finds them.
 var (
-	ErrClosed      = distribute.ErrClosed   // the Engine was closed
-	ErrNoTable     = cluster.ErrNoTable     // no table has that name
-	ErrTableExists = cluster.ErrTableExists // the name is taken
-	ErrLocked      = cluster.ErrLocked      // another process has the directory open; see Options.ReadOnly
-	ErrReadOnly    = cluster.ErrReadOnly    // the engine was opened with Options.ReadOnly
-	ErrOutOfMemory = exec.ErrOutOfMemory    // a statement needs more memory than Options.Memory leaves
-	ErrKilled      = statement.ErrKilled    // KILL has ended the statement
+	ErrClosed      = distribute.ErrClosed    // the Engine was closed
+	ErrNoTable     = cluster.ErrNoTable      // no table has that name
+	ErrTableExists = cluster.ErrTableExists  // the name is taken
+	ErrLocked      = cluster.ErrLocked       // another process has the directory open; see Options.ReadOnly
+	ErrReadOnly    = cluster.ErrReadOnly     // the engine was opened with Options.ReadOnly
+	ErrOutOfMemory = exec.ErrOutOfMemory     // a statement needs more memory than Options.Memory leaves
+	ErrLockTimeout = activity.ErrLockTimeout // the statement has waited for a lock as long as its lock_timeout
+	ErrKilled      = statement.ErrKilled     // KILL has ended the statement
 
 	ErrConflict       = cluster.ErrConflict       // another transaction interfered: roll back, and run this one again
 	ErrConstraint     = cluster.ErrConstraint     // a row violates a key or NOT NULL

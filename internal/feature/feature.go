@@ -8,6 +8,7 @@ type Feature int
 const (
 	Log      Feature = iota // the commit log is replicated
 	BuiltIns                // a node runs the built-in flat maps and folds for a coordinator of another build
+	Activity                // a node lists all its work, with the locks
 
 	Count // the number of features
 )

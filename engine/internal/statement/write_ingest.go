@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/tables/names"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
@@ -182,7 +183,9 @@ func (st *Repeated) each(s *statement, f func(*syntax.Change) error) error {
 		}
 		release()
 		if err == nil {
+			stop := activity.Of(s.ctx).AwaitClient()
 			s.args, err = st.Next()
+			stop()
 		} else if e := (*syntax.Error)(nil); errors.As(err, &e) {
 			e.Msg += fmt.Sprintf(" (row %d of the parameters)", row)
 		}
