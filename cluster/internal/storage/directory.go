@@ -43,7 +43,9 @@ type Directory struct {
 	warnings   []string
 	unfinished []Entry // supersessions that only the entries of the replacements had, when the directory was opened
 
+	poisoned   chan struct{} // closed when broken is set
 	reserve    spaceReserve
+	tombstones tombstones
 	log        commitLog
 	overridden []Entry // the entries that the log overrode at the opening
 	ended      []Edit  // drops of tables that were replaced, which the log had not heard of then
@@ -52,7 +54,6 @@ type Directory struct {
 	packs        map[string][]string    // the files of each table, by id
 	pending      map[string]*packWriter // packs that wait for the entry of their table, by its id
 	hasEntryFile map[string]bool        // ids with a file for their entry, also of dropped tables
-	tombstones   map[string]bool        // ids of dropped tables in tombstoneFile
 	leftovers    map[string]bool        // packs that could not be removed; RemoveDamaged and Open try again
 	broken       error                  // a change ended half way, so the state of the files is unknown
 }
@@ -76,6 +77,7 @@ func OpenDirectory(fs vfs.FS, path string, unpacked *Cache) (*Directory, error) 
 	if err := d.recover(); err != nil {
 		return nil, WithCleanup(err, d.Close())
 	}
+	d.startCompactions()
 	return d, nil
 }
 
@@ -83,7 +85,7 @@ func newDirectory(fs vfs.FS, path string, unpacked *Cache) *Directory {
 	d := &Directory{
 		fs: fs, path: path, PackSize: packSize, LogSize: logSize, unpacked: unpacked,
 		packs: map[string][]string{}, pending: map[string]*packWriter{}, hasEntryFile: map[string]bool{}, damaged: map[string]EntryDamage{},
-		leftovers: map[string]bool{},
+		leftovers: map[string]bool{}, poisoned: make(chan struct{}),
 	}
 	d.log.logContent = emptyLog()
 	d.log.current.Store(d.log.state)
@@ -168,7 +170,6 @@ func (d *Directory) recover() error {
 	if err := d.removeObsolete(); err != nil {
 		return err
 	}
-	d.compactTombstones()
 	// Files are removed below because of the entries read above. Sync those first: otherwise a
 	// crash could bring back the entry of a dropped table, but not its values.
 	if err := d.fs.SyncDir(d.path); err != nil {
@@ -190,12 +191,12 @@ func (d *Directory) readEntries(files []string) (all bool) {
 	superseded := map[string]Entry{} // keyed by id
 	d.readTombstones()
 	for _, f := range files {
-		if kind, id := Classify(f); kind == entrySuffix && !d.tombstones[id] {
+		if kind, id := Classify(f); kind == entrySuffix && !d.tombstones.compacted[id] {
 			d.hasEntryFile[id] = true
 		}
 	}
 	for _, f := range files {
-		if _, id := Classify(f); d.tombstones[id] {
+		if _, id := Classify(f); d.tombstones.compacted[id] {
 			continue
 		}
 		stored, id, err := d.readEntryIn(f)
@@ -293,7 +294,7 @@ func (d *Directory) removeObsolete() error {
 		if err := d.fs.Remove(d.file(id + entrySuffix)); err != nil && d.hasEntryFile[id] {
 			return InFile(d.file(id+entrySuffix), fmt.Errorf("remove what an interrupted change left: %w", err))
 		}
-		delete(d.hasEntryFile, id)
+		d.forgetEntryFiles(id)
 		all.Delete(id)
 	}
 	d.entries = slices.Collect(all.All())
@@ -312,7 +313,7 @@ func (d *Directory) removeLeftovers(files []string) error {
 		kind, id := Classify(f)
 		if kind == packSuffix {
 			d.packs[id] = append(d.packs[id], d.file(f))
-		} else if kind == tempSuffix || kind == entrySuffix && d.tombstones[id] {
+		} else if kind == tempSuffix || kind == entrySuffix && d.tombstones.compacted[id] {
 			if err := d.unlink(f); err != nil {
 				return err
 			}
@@ -392,6 +393,7 @@ func Classify(file string) (kind, id string) {
 func (d *Directory) file(name string) string { return filepath.Join(d.path, name) }
 
 func (d *Directory) Close() error {
+	d.stopCompactions()
 	d.unmapping.wait()
 	if d.lock == nil {
 		return nil
@@ -427,23 +429,40 @@ func (d *Directory) writable() error {
 	if d.lock == nil {
 		return ErrReadOnly
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.broken != nil {
-		return fmt.Errorf("the directory accepts no changes until it is opened again, because a change ended half way: %w", d.broken)
+	if cause := d.Broken(); cause != nil {
+		return fmt.Errorf("an earlier write has failed: %w; %s", cause, needsRestart)
 	}
 	return nil
 }
 
-// poison refuses further changes, because one failed with err but may have taken effect.
+// needsRestart ends the errors of a directory that is broken.
+const needsRestart = "the directory takes no changes until it is opened again: " +
+	"check the disk, and restart the node or program"
+
+// poison refuses further changes, because one failed with err but may have taken effect. Another
+// sync could not tell: the system may have dropped the pages that it failed to write.
 func (d *Directory) poison(err error) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.broken == nil {
 		d.broken = err
+		close(d.poisoned)
 	}
-	return err
+	if inner, ok := err.(*Error); ok { // callers take over its fields
+		return Wrap(*inner, fmt.Errorf("%w; %s", inner.Err, needsRestart))
+	}
+	return fmt.Errorf("%w; %s", err, needsRestart)
 }
+
+// Broken returns the error since which d takes no changes until it is opened again, or nil.
+func (d *Directory) Broken() error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.broken
+}
+
+// Poisoned returns a channel that is closed when Broken has an error.
+func (d *Directory) Poisoned() <-chan struct{} { return d.poisoned }
 
 // writeAtomically writes a small file: under a temporary name, synced, then renamed. If that fails,
 // changed reports whether the new content may be there nevertheless.
@@ -470,6 +489,15 @@ func (d *Directory) addFile(name string, content []byte) error {
 		return err
 	}
 	return d.undo(name, err)
+}
+
+// replaceFile is writeAtomically for a file that exists.
+func (d *Directory) replaceFile(name string, content []byte) error {
+	changed, err := d.writeAtomically(name, content)
+	if err != nil && changed { // the old file or the new one may be there
+		return d.poison(err)
+	}
+	return err
 }
 
 // undo removes a new file that may be there in spite of err, and returns err.
