@@ -68,6 +68,7 @@ func (tx *Tx) SetRights(ctx context.Context, name string, r access.Rights) error
 		return failTable("alter", name, err)
 	}
 	tx.node.warnOfOldRights(ctx)
+	tx.guard.add(tx.node.conditionOf(ctx, name, r))
 	return failTable("alter", name, tx.edit(ctx, name, true, func(_ *Table, next *storage.TableState) error {
 		s := *next.Schema
 		s.Rights, next.Schema = r, &s
@@ -83,16 +84,16 @@ func (n *Node) warnOfOldRights(ctx context.Context) {
 	}
 }
 
-// askCreator sets the rights of the new table of w, if ctx has an access.Creator.
-func (w *Writer) askCreator(ctx context.Context) error {
+// askCreator sets and returns the rights of the new table of w, if ctx has an access.Creator.
+func (w *Writer) askCreator(ctx context.Context) (access.Rights, error) {
 	creator := access.CreatorOf(ctx)
 	if creator == nil {
-		return nil
+		return access.Rights{}, nil
 	}
 	r, err := creator(ctx, w.name, w.entry.Replaces != "")
 	w.rights = &r
 	w.Define(Schema{})
-	return err
+	return r, err
 }
 
 // withRightsOf returns a context in which a new table gets the rights of the one with a name.

@@ -97,6 +97,7 @@ func (tx *Tx) restore(ctx context.Context, v timetravel.Version, name string, s 
 	if err != nil {
 		return err
 	}
+	tx.guard.add(tx.node.conditionOf(ctx, name, s.Rights))
 	err = tx.edit(ctx, v.Table, true, func(_ *Table, next *storage.TableState) error {
 		next.NextIdentity, s.NextIdentity = max(next.NextIdentity, s.NextIdentity), 0
 		next.Name, next.Schema, next.Chunks = name, &s, slices.Clone(old.Chunks)

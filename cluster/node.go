@@ -81,6 +81,7 @@ type Node struct {
 
 	checkKeys     KeyCheck
 	checkRows     RowCheck
+	prerequisites Prerequisites
 	rewriter      Rewriter
 	chunkRows     func() int    // see SetRewriter
 	births        atomic.Uint64 // counts the stored pieces
@@ -395,9 +396,11 @@ func (n *Node) create(ctx context.Context, e Entry, o TableOptions) (*Writer, er
 	} else if n.touchesHistory(e, o) {
 		w.publisher = logPublisher(n.Begin().createAndCommit)
 	}
-	if err := w.askCreator(ctx); err != nil {
+	rights, err := w.askCreator(ctx)
+	if err != nil {
 		return nil, err
 	}
+	w.condition = n.conditionOf(ctx, name, rights)
 	if err := w.begin(ctx); err != nil {
 		return nil, failTable("load", name, err)
 	}
@@ -419,8 +422,12 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 	if e.Of != "" {
 		e.View = w.originMark()
 	}
+	ctx, release := withGuard(ctx, w.condition)
+	defer release()
 	if n.net != nil {
 		return n.announce(ctx, e, w, s, copies)
+	} else if err := n.checkGuardOf(ctx, w); err != nil {
+		return nil, err
 	}
 	n.change.Lock()
 	defer n.change.Unlock()

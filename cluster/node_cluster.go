@@ -84,7 +84,9 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 		}
 		defer release()
 	}
-	if err := n.commits.lock(ctx); err != nil {
+	if err := n.checkGuardOf(ctx, w); err != nil {
+		return nil, err
+	} else if err := n.commits.lock(ctx); err != nil {
 		return nil, err
 	}
 	defer n.commits.unlock()

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/tables/access"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
 
@@ -152,6 +153,8 @@ func (n *Node) rename(ctx context.Context, from, to string) error {
 	if err := n.holdAppends(ctx, &appends, lockSchema, from); err != nil {
 		return err
 	}
+	ctx, unguard := withGuard(ctx, n.conditionOf(ctx, to, access.Rights{}))
+	defer unguard()
 	return n.renameLocked(ctx, from, to)
 }
 

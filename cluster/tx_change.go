@@ -344,6 +344,7 @@ func (tx *Tx) rename(ctx context.Context, from, to string) error {
 		if err := tx.claim(ctx, to, false); err != nil {
 			return failTable("to", to, err)
 		}
+		tx.guard.add(tx.node.conditionOf(ctx, to, access.Rights{}))
 		tx.passMissed(from, to)
 		if err := tx.inheritHistory(ctx, from, to); err != nil {
 			return err
@@ -365,6 +366,7 @@ func (tx *Tx) create(ctx context.Context, w *Writer, p *Table) error {
 			return err
 		}
 	}
+	tx.guard.add(w.condition)
 	state := p.newState()
 	state.Name, state.View = w.name, w.entry.View
 	state.Schema.History = tx.snapshot().periodFor(w.name, state, w.options)

@@ -89,7 +89,7 @@ func (tx *Tx) commitEntries(ctx context.Context) error {
 	if err == nil && c.replaces {
 		err = tx.Lock(ctx, c.to)
 	}
-	if err = cmp.Or(err, tx.advance()); err != nil {
+	if err = cmp.Or(err, tx.advance(), checkAll(ctx, n.Snapshot(), tx.guard.checks)); err != nil {
 		return err
 	}
 	if !c.replaces {

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/eau2db/eau2/internal/tables/access"
 )
 
 // lockGuarding orders the commits of all changes that have a guard.
@@ -14,9 +16,12 @@ const lockGuarding = "\xffguarding "
 // time to find that there is no majority.
 const guardTimeout = 3 * deadlockTimeout
 
+// Condition returns an error if the latest catalogue does not allow a change; see Node.Guard.
+type Condition = func(ctx context.Context, latest Snapshot) error
+
 // guard has the conditions of a change.
 type guard struct {
-	checks []func(context.Context, Snapshot) error
+	checks []Condition
 	held   heldLocks
 }
 
@@ -24,28 +29,69 @@ type guardKey struct{}
 
 // Guard makes a change depend on a condition about other tables, such as that no view uses the
 // table that it drops. The change is the transaction of ctx, or else one Drop or Rename with the
-// context that Guard returns; call release after it.
+// context that Guard returns; call release after it. Tx.RollbackTo takes back later guards.
 //
 // check gets the latest catalogue, without the change, just before the commit. Its error is that
 // of the change. No other change with a guard commits in between, unless the leader is lost then.
-// Without a majority, check may not be called.
+// Without a majority, check gets what this node knows, and may not be called.
 func (n *Node) Guard(ctx context.Context,
 	check func(ctx context.Context, latest Snapshot) error) (_ context.Context, release func()) {
 	if tx := n.txOf(ctx); tx != nil {
 		tx.guard.checks = append(tx.guard.checks, check)
 		return ctx, func() {}
 	}
-	g := new(guard)
-	g.checks = append(g.checks, check)
+	return withGuard(ctx, check)
+}
+
+// withGuard is Guard outside a transaction. check may be nil.
+func withGuard(ctx context.Context, check Condition) (_ context.Context, release func()) {
+	if check == nil {
+		return ctx, func() {}
+	} else if g, ok := ctx.Value(guardKey{}).(*guard); ok {
+		g.add(check)
+		return ctx, func() {}
+	}
+	g := &guard{checks: []Condition{check}}
 	return context.WithValue(ctx, guardKey{}, g), g.held.release
 }
 
-// checkGuard is guard.check for the guard of a Drop or Rename, if it has one.
+// add adds a condition, unless that is nil.
+func (g *guard) add(check Condition) {
+	if check != nil {
+		g.checks = append(g.checks, check)
+	}
+}
+
+// Prerequisites returns the Condition under which an object may get a name and some rights, such as
+// that its schema and its owner still exist. It returns nil if there is none. ctx is that of the
+// change.
+type Prerequisites func(ctx context.Context, name string, rights access.Rights) Condition
+
+// SetPrerequisites sets the function that gives a Guard to each change that creates, renames or
+// restores a table or view, or sets its rights. Appends have none. Call it before the first change.
+func (n *Node) SetPrerequisites(f Prerequisites) { n.prerequisites = f }
+
+func (n *Node) conditionOf(ctx context.Context, name string, rights access.Rights) Condition {
+	if n.prerequisites == nil {
+		return nil
+	}
+	return n.prerequisites(ctx, name, rights)
+}
+
+// checkGuard is guard.check for the guard of a change outside a transaction, if it has one.
 func (n *Node) checkGuard(ctx context.Context) error {
 	if g, ok := ctx.Value(guardKey{}).(*guard); ok {
 		return g.check(ctx, n)
 	}
 	return nil
+}
+
+// checkGuardOf is checkGuard before the piece of w gets its entry. A segment has no guard.
+func (n *Node) checkGuardOf(ctx context.Context, w *Writer) error {
+	if w.entry.Of != "" {
+		return nil
+	}
+	return n.checkGuard(ctx)
 }
 
 // check takes lockGuarding into g.held, and checks the conditions. A second call does nothing.
@@ -67,7 +113,10 @@ func (g *guard) check(ctx context.Context, n *Node) error {
 	} else if err != nil && !errors.Is(err, ErrNoMajority) { // the change may need none
 		return err
 	}
-	latest := n.Snapshot()
+	return checkAll(ctx, n.Snapshot(), checks)
+}
+
+func checkAll(ctx context.Context, latest Snapshot, checks []Condition) error {
 	for _, check := range checks {
 		if err := check(ctx, latest); err != nil {
 			return err

@@ -41,6 +41,7 @@ type Writer struct {
 	leaves         *leafWriter
 
 	rights        *access.Rights     // a new table's rights, whatever Define gets; may be nil
+	condition     Condition          // a new table's Prerequisites; may be nil
 	schema        *Schema            // see Schema
 	options       TableOptions       // those of a new table
 	schemaVersion uint64             // taken from the target of an append

@@ -109,6 +109,21 @@ func (a ACL) Mentions(role RoleID) bool {
 	return a.Stored.Grants.Of(id) != 0 || slices.ContainsFunc(a.Stored.Defaults, inDefault)
 }
 
+// Roles returns the owner and all roles that a Mentions, sorted.
+func (a ACL) Roles() []RoleID {
+	all, grants := []RoleID{a.Owner()}, slices.Clone(a.Stored.Grants)
+	for _, d := range a.Stored.Defaults {
+		all, grants = append(all, RoleID(d.Creator)), append(grants, d.Grants...)
+	}
+	for _, g := range grants {
+		if g.Privileges != 0 {
+			all = append(all, RoleID(g.To))
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
 // Without returns a with nothing that Mentions a role, except for what it has as the owner.
 func (a ACL) Without(role RoleID) ACL {
 	id := access.RoleID(role)

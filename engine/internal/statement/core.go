@@ -128,6 +128,7 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	memory.SetEvict(func() bool { return c.files.Evict() || c.attached.evict() || node.Evict() })
 	node.SetKeyCheck(c.checkKeys)
 	node.SetRowCheck(c.checkRows)
+	node.SetPrerequisites(c.prerequisites)
 	node.SetRewriter(c.loader.Rewrite, c.loader.FullChunkRows)
 	c.Runner.Serve()
 	c.loader.Serve()

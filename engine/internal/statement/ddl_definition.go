@@ -513,9 +513,12 @@ func (d *definition) addKey(a syntax.Alteration) (err error) {
 			cols, k.Columns = append(cols, col), append(k.Columns, d.Columns[col].Name)
 		}
 	}
+	isIndex := slices.ContainsFunc(d.Indexes, func(x cluster.Index) bool { return strings.EqualFold(x.Name, k.Name) })
 	switch named := k.Name != "" && keyCalled(d.Schema, d.table, k.Name) >= 0; {
-	case named && a.Optional:
+	case (named || isIndex) && a.Optional:
 		return nil
+	case isIndex:
+		err = d.codedErrorf(sqlstate.DuplicateObject, a.Name, "", "%s has an index %s already", d.table, k.Name)
 	case named:
 		err = d.errorf(a.Name, "", "%s has a key %s already", d.table, k.Name)
 	case a.Columns == nil:

@@ -22,19 +22,23 @@ var errNewDependent = fmt.Errorf("%w: an object has got a new dependent meanwhil
 
 // dependents are those of an object, as a statement has seen them.
 type dependents struct {
-	all []catalog.Dependency
+	all     []catalog.Dependency
+	members []string // the objects of a schema, sorted
 	// check returns errNewDependent if a later snapshot has new ones of other transactions.
 	check func(context.Context, cluster.Snapshot) error
 }
 
 // dependentsOf returns those of a stored name. Views are left out unless views is set.
 func (s *statement) dependentsOf(name string, views bool) dependents {
+	if names.Schema.Has(name) {
+		return s.membersOf(name)
+	}
 	core, tx, now := s.core, cluster.TxOf(s.ctx), s.catalog()
 	all, queries := now.Dependents(s.ctx, name, views), map[catalog.Dependency]string{}
 	for _, d := range all {
 		queries[d] = now.Query(d.Object)
 	}
-	return dependents{all, func(ctx context.Context, latest cluster.Snapshot) error {
+	return dependents{all: all, check: func(ctx context.Context, latest cluster.Snapshot) error {
 		c := core.catalog(latest)
 		for _, d := range c.Dependents(ctx, name, views) {
 			query, seen := queries[d]
@@ -59,13 +63,16 @@ func (s *statement) guarded(seen dependents, change func(context.Context) error)
 	}
 	if err := s.lockRequired(); err != nil {
 		return err
-	} else if err := change(s.ctx); err != nil {
+	}
+	err := change(s.ctx)
+	lacksMarker := seen.members != nil && errors.Is(err, cluster.ErrNoTable)
+	if err != nil && !lacksMarker {
 		return err
 	} else if err := seen.check(s.ctx, s.now()); err != nil { // change may have waited for a lock
 		return err
 	}
 	s.core.Node.Guard(s.ctx, seen.check)
-	return nil
+	return err
 }
 
 // need makes the transaction of ctx, if there is one, fail at its commit if others have dropped or

@@ -82,23 +82,35 @@ func (s *statement) planDrop(st *syntax.Drop) (*dropPlan, error) {
 			return nil, s.dropError(st, ref, err)
 		}
 		p.objects[name], p.named[name] = ref, true
-		if st.Of != names.Schema {
-			continue
-		}
-		for _, member := range s.catalog().Members(names.Own(name)) {
-			if !st.Cascade {
-				return nil, s.stillNeeded(ref, "schema "+ref.Name+" has "+member)
-			}
-			p.objects[member] = ref
-		}
 	}
 	return p, s.planDependents(st, p)
 }
 
+// planMembers adds the objects of its schemas to p.
+func (s *statement) planMembers(st *syntax.Drop, p *dropPlan) error {
+	for _, name := range slices.Sorted(maps.Keys(p.objects)) {
+		if !names.Schema.Has(name) {
+			continue
+		}
+		p.seen[name] = s.membersOf(name)
+		for _, member := range p.seen[name].members {
+			if !p.named[member] && !st.Cascade {
+				return s.stillNeeded(p.objects[name], "schema "+names.Own(name)+" has "+member)
+			}
+			p.objects[member] = p.objects[name]
+		}
+	}
+	return nil
+}
+
 // planDependents adds to p what cannot stay without its objects.
 func (s *statement) planDependents(st *syntax.Drop, p *dropPlan) error {
+	if err := s.planMembers(st, p); err != nil {
+		return err
+	}
 	all := (st.Cascade || s.planner.strict) && !st.Exact
-	for queue := slices.Sorted(maps.Keys(p.objects)); len(queue) > 0; queue = queue[1:] {
+	queue := slices.DeleteFunc(slices.Sorted(maps.Keys(p.objects)), names.Schema.Has)
+	for ; len(queue) > 0; queue = queue[1:] {
 		ref, seen := p.objects[queue[0]], s.dependentsOf(queue[0], all)
 		p.seen[queue[0]] = seen
 		if s.isDomain(queue[0]) { // nothing records which columns were declared with it

@@ -118,8 +118,14 @@ func (s *statement) runRename(st *syntax.Rename, ref syntax.Ref, p renamePlan) (
 		return nil, err
 	}
 	existed, following := s.now().Has, map[string]catalog.Dependency{}
+	isSchema := st.Of == names.Schema && cluster.TxOf(s.ctx) != nil
+	if isSchema && !existed(p.from) { // the schema has no marker
+		s.core.Node.Guard(s.ctx, s.membersOf(names.Schema.Of(s.catalog().FindSchema(st.From.Name))).check)
+	}
 	for _, from := range slices.Sorted(maps.Keys(p.renamed)) {
 		switch err := s.renameObject(from, p.renamed[from], p.seen[from]); {
+		case isSchema && errors.Is(err, cluster.ErrNoTable):
+			return nil, fmt.Errorf("%w: %s was dropped or renamed meanwhile", errNewDependent, from)
 		case st.IfExists && errors.Is(err, cluster.ErrNoTable):
 			return done("there was no %s", st.From.Name), nil
 		case errors.Is(err, cluster.ErrTableExists):

@@ -22,7 +22,7 @@ func (s *statement) loadNewTable(st *syntax.Load, in input.Files) (*Result, erro
 		if err := s.checkOptionsOfLoad(name, st, in); err != nil {
 			return "", nil, s.at(st.Table, err)
 		}
-		s.consumes = s.consumes || len(withoutHistory(st.Parts)) > 0
+		s.consumes = true // the file may be a pipe
 		r, err := s.loadInput(st, name, in, nil)
 		return name, r, err
 	})

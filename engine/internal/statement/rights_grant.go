@@ -58,7 +58,8 @@ func (s *Session) orIgnored(st syntax.Statement, ignored *syntax.NoOp) syntax.St
 func (s *statement) editACL(name string, edit func(catalog.ACL) (catalog.ACL, error)) error {
 	edited := func() (_ access.Rights, differs bool, _ error) {
 		old, err := s.core.aclOf(s.ctx, name)
-		if errors.Is(err, cluster.ErrNoTable) {
+		lacksSchema := names.Schema.Has(name) && s.catalog().FindSchema(names.Own(name)) == ""
+		if errors.Is(err, cluster.ErrNoTable) || lacksSchema {
 			err = fmt.Errorf("%w: %s was dropped or renamed meanwhile", cluster.ErrConflict, name)
 		}
 		if err != nil {

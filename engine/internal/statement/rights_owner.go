@@ -171,17 +171,6 @@ func (s *statement) dropAll(objects []string, st *syntax.Drop, at syntax.Ref) (*
 			return nil, err
 		}
 	}
-	for _, name := range objects {
-		if !names.Schema.Has(name) {
-			continue
-		}
-		for _, member := range s.catalog().Members(names.Own(name)) {
-			if !p.named[member] && !st.Cascade {
-				return nil, s.stillNeeded(at, "schema "+name+" has "+member)
-			}
-			p.objects[member] = at
-		}
-	}
 	if err := s.planDependents(st, p); err != nil {
 		return nil, err
 	}

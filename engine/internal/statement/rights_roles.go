@@ -148,6 +148,7 @@ func (e *roleEdit) drop(spec syntax.RoleSpec, ifExists bool) error {
 		return e.errorf(sqlstate.DependentObjectsStillExist, spec, "role %q is built in", role.Name)
 	}
 	e.Roles = e.Without(role.ID)
+	e.s.guardUnusedRole(role)
 	return e.s.checkRoleUnused(role)
 }
 

@@ -176,11 +176,13 @@ func (s *statement) newName(kind names.Kind, ref syntax.Ref, temporary bool) (st
 	} else if schema == "" {
 		path = s.session.creationPath()
 	}
+	now := s.now()
 	for _, candidate := range path {
-		if s.core.isAttached(s.now(), candidate) {
+		if s.core.isAttached(now, candidate) {
 			return "", ref, s.at(ref, errAttached(candidate, own))
 		}
-		if found := s.catalog().FindSchema(candidate); found != "" && !s.session.skips(s.now(), path, candidate) {
+		if found := s.core.catalog(now).FindSchema(candidate); found != "" && !s.session.skips(now, path, candidate) {
+			s.noteSchema(now, found)
 			stored = kind.Of(names.Join(found, own))
 			ref = syntax.Ref{Name: names.Absolute(stored), Pos: ref.Pos}
 			return stored, ref, s.session.AllowCreate(s.ctx, kind, stored)

@@ -147,7 +147,8 @@ type statement struct {
 	retrying bool // the statement is retried because others replaced its table
 
 	required  []requirement
-	lockFirst []string // tables that an earlier attempt has locked in order to read them
+	lockFirst []string              // tables that an earlier attempt has locked in order to read them
+	schemas   map[string]seenSchema // see noteSchema
 }
 
 func (s *statement) run(st syntax.Statement) (*Result, error) {

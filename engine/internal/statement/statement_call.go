@@ -63,6 +63,7 @@ func (c *Core) Load(ctx context.Context, st *syntax.Load) (*Result, error) {
 // LoadLines is Engine.LoadLines.
 func (c *Core) LoadLines(ctx context.Context, table string, paths []string) error {
 	run := func(s *statement) (*Result, error) {
+		s.consumes = true
 		rows, err := c.loader.Lines(s.ctx, s.newTable(table, nil), paths)
 		if err != nil {
 			return nil, fmt.Errorf("load lines into %s: %w", table, err)

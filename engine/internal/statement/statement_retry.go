@@ -44,7 +44,7 @@ func (s *statement) retry(reason retryReason, attempt func() (*Result, error)) (
 }
 
 func (s *statement) isConflict(err error) bool {
-	return errors.Is(err, cluster.ErrConflict) && !s.consumes
+	return errors.Is(err, cluster.ErrConflict) && !errors.Is(err, errLostPrerequisite) && !s.consumes
 }
 
 func isNewDependent(err error) bool { return errors.Is(err, errNewDependent) }
@@ -54,15 +54,17 @@ func (s *statement) fileNeedsRerun(err error) bool { return s.planner.tables.fil
 // retryTime is how long after its first failure a write is retried while nodes are unavailable.
 const retryTime = 6 * time.Second
 
-// isInterrupted returns the reason for a statement that has lost a node, or whose table others have
-// replaced. It has changed nothing then. After a loss, the reason waits for a change of the
-// members.
+// isInterrupted returns the reason for a statement that has lost a node, its schema or a role, or
+// whose table others have replaced. It has changed nothing then. After the loss of a node, the
+// reason waits for a change of the members.
 func (s *statement) isInterrupted(p syntax.Properties) retryReason {
 	changed, failed := s.core.Node.Changed(), time.Time{}
 	hasInput := s.session.Client == nil || !p.Uploads
 	return func(err error) bool {
 		if err == nil || s.session.Tx.Open() {
 			return false
+		} else if errors.Is(err, errLostPrerequisite) {
+			return hasInput && !s.consumes
 		}
 		s.retrying = p.RetryOnConflict && (errors.Is(err, cluster.ErrReplaced) || s.isConflict(err))
 		if s.retrying {

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -15,7 +16,8 @@ import (
 // writer is who makes a change. The checks of constraints need it, which package cluster calls.
 type writer struct {
 	session   *Session
-	statement *statement // nil outside a statement
+	statement *statement     // nil outside a statement
+	roles     *catalog.Roles // as they were when the change began
 
 	// The reader of a file has checked the types of these columns of a table.
 	checkedTable   string
@@ -25,8 +27,10 @@ type writer struct {
 type writerKey struct{}
 
 func (w writer) attach(ctx context.Context) context.Context {
+	roles := w.session.core.Roles(ctx)
+	w.roles = cmp.Or(w.roles, writerOf(ctx).roles, roles)
 	ctx = context.WithValue(w.session.WithUser(ctx), writerKey{}, w)
-	if !w.session.core.Roles(ctx).Any() {
+	if !roles.Any() {
 		return ctx
 	}
 	return access.WithCreator(ctx, w.session.newRights)
@@ -57,6 +61,9 @@ func writerOf(ctx context.Context) writer {
 // and get the default privileges of that.
 func (s *Session) Writing(ctx context.Context) context.Context { return writer{session: s}.attach(ctx) }
 
+// errLostRole refuses a new object, which would belong to the superuser.
+var errLostRole = access.Deniedf("permission denied: the session has lost its role")
+
 // newRights is an access.Creator. An object that replaces another keeps its rights.
 func (s *Session) newRights(ctx context.Context, name string, replaces bool) (access.Rights, error) {
 	if replaces {
@@ -66,12 +73,16 @@ func (s *Session) newRights(ctx context.Context, name string, replaces bool) (ac
 			return old.Stored, err
 		}
 	}
+	owner := s.CurrentRole(ctx)
+	if owner == catalog.Public { // the role was dropped after AllowCreate
+		return access.Rights{}, errLostRole
+	}
 	var schema catalog.ACL
 	database, err := s.core.aclOf(ctx, catalog.DatabaseName)
 	if kind, _ := names.KindOf(name); kind.HasSchema() && err == nil {
 		schema, err = s.core.aclOf(ctx, markerOf(name))
 	}
-	return catalog.NewACL(name, s.CurrentRole(ctx), database, schema).Stored, err
+	return catalog.NewACL(name, owner, database, schema).Stored, err
 }
 
 // AllowCreate returns an error unless the current role may give an object of a kind a stored name.
@@ -81,8 +92,8 @@ func (s *Session) AllowCreate(ctx context.Context, kind names.Kind, name string)
 	}
 	schema, own := names.SchemaOf(name), names.Own(name)
 	switch {
-	case s.CurrentRole(ctx) == catalog.Public: // the object would belong to the superuser
-		return access.Deniedf("permission denied: the session has lost its role")
+	case s.CurrentRole(ctx) == catalog.Public:
+		return errLostRole
 	case !names.IsValid(own) || name != kind.Of(names.Join(schema, own)):
 		return errNoSuperuser("a name with the control character 0x1F")
 	case strings.Contains(own, "@recovered"): // such a table would get late rows of another table
