@@ -12,6 +12,31 @@ import (
 	"github.com/eau2db/eau2/internal/tables/names"
 )
 
+// commitWithRetry is commitRecord. The commit lock of an append ends with the leader, and then
+// others may commit first. That is no conflict: the append takes the lock again, which moves its
+// rows to the latest state. before is the state of tx before its commit.
+func (tx *Tx) commitWithRetry(ctx context.Context, changed changes, before *Savepoint) error {
+	var limit task.RestartLimit
+	for {
+		err := tx.commitRecord(ctx, changed)
+		name := tx.appendsTo()
+		if !errors.Is(err, ErrConflict) || name == "" || !tx.holds(lockCommitting+name) {
+			return err
+		} else if err := tx.node.CatchUp(ctx); err != nil {
+			return err
+		} else if tx.node.Snapshot().readVersion(name).state == tx.snapshot().readVersion(name).state {
+			return err
+		} else if err := limit.Check(err); err != nil {
+			return err
+		}
+		tx.unlock(lockCommitting + name)
+		tx.RollbackTo(before)
+		if err := tx.acquire(ctx, name, lockCommitting); err != nil {
+			return err
+		}
+	}
+}
+
 // commitRecord commits tx byLog.
 func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
 	for name := range changed.All() { // before the lock, for which other inserters would wait

@@ -149,7 +149,7 @@ func (tx *Tx) Commit(ctx context.Context) error {
 	}
 	if tx.logError() == nil && (hasSources || !tx.fitsSegment()) {
 		before := tx.Savepoint()
-		err := tx.commitRecord(ctx, changed)
+		err := tx.commitWithRetry(ctx, changed, before)
 		// A record copies the segments that it adopts, whose nodes may be down.
 		lacksNode := errors.Is(err, ErrUnavailable) && !mayHaveCommitted(err) && tx.fitsSegment()
 		if !errors.Is(err, ErrNoMajority) && !lacksNode {

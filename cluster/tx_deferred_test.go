@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"slices"
 	"testing"
 	"testing/synctest"
 
@@ -107,4 +108,52 @@ func TestATransactionThatAppendsWaitsForAReplacement(t *testing.T) {
 		r.End()
 		must(t, <-done)
 	})
+}
+
+// The commit lock of a table ends with the leader, so the next one lets another append in.
+func TestAnAppendSurvivesTheLossOfItsCommitLock(t *testing.T) {
+	for name, inTx := range map[string]bool{"alone": false, "in a transaction": true} {
+		t.Run(name, func(t *testing.T) {
+			inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+				ctx, n := t.Context(), m[1].node
+				must(t, n.Drop(ctx, "t"))
+				createNumbersWithHistory(t, ctx, n, 1)
+				w.wantTables("t[0]")
+				if role := m[0].node.LogStatus().Role; role != RoleLeader {
+					t.Fatalf("the founder is a %s", role)
+				}
+				overtaken := false
+				overtake := func(context.Context, Snapshot) error {
+					if !overtaken {
+						overtaken = true
+						m[0].crash()
+						m[2].append(1, 2)
+					}
+					return nil
+				}
+				tx := n.Begin()
+				defer tx.Rollback()
+				if inTx {
+					must(t, tx.LockLocal(ctx, "t"))
+					n.Guard(tx.Context(ctx), overtake) // it runs just before the proposal
+					appendNumbers(t, tx.Context(ctx), n, 2, 3)
+					must(t, tx.Commit(ctx))
+				} else {
+					writer, err := n.Append(ctx, "t")
+					must(t, err)
+					writer.publisher = logPublisher(func(ctx context.Context, w *Writer, p *Table) error {
+						must(t, tx.lockForWriter(ctx, w)) // as in appendAlone
+						must(t, tx.append(ctx, w, p))
+						must(t, overtake(ctx, Snapshot{}))
+						return tx.Commit(ctx)
+					})
+					writeNumbers(t, ctx, writer, 2, 3)
+				}
+				must(t, m[2].node.CatchUp(ctx))
+				if got, _ := readNumbers(t, ctx, m[2].node); !slices.Equal(got, []int64{0, 1, 2}) {
+					t.Errorf("the table has %v", got)
+				}
+			})
+		})
+	}
 }
