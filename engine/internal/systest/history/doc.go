@@ -55,6 +55,14 @@
 // dropped, unless there were Go writers or faults. Strict tables, histories, LOAD once, Go writers,
 // BEGIN and the isolation level vary independently (appenders_test.go).
 //
+// # Rivals
+//
+// In the mix rivals, pairs of sessions run DDL at the same time, at any nodes and with or without
+// BEGIN (rivals_test.go). One puts an object into a schema that the other drops or renames, or
+// gives a role an object or a privilege while the other drops it, or both give an index one name.
+// Their answers, and what exists afterwards, must be those of a serial order, unless the cluster is
+// disturbed.
+//
 // # Large writes
 //
 // In the mix large, sessions also make tables of several chunks: by CREATE TABLE AS in a
@@ -92,6 +100,8 @@
 //     something that a table depends on;
 //   - wrong privilege: a role can read a table after a REVOKE, or cannot after a GRANT;
 //   - missing warning: such DDL, or a query at a node that has started alone, gave no warning;
+//   - no serial order: a dropped schema has an object, a dropped role has an object or a privilege,
+//     or two indexes of a table have one name;
 //   - stalled writes, sick leader: the others do not write, or do not lead, while the disk of one
 //     node is full or hangs;
 //   - hidden sickness: SHOW NODES does not list a node as sick, or one whose disk hangs is ready or

@@ -35,16 +35,8 @@ func grantOrRevoke(s *session) {
 	}
 	s.pause(30 * time.Millisecond)
 	if err := s.checkGrant(t, pick(s, s.members())); err != nil {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.wrongGrants = append(s.wrongGrants, wrongGrant{err, s.now()})
+		s.observe(wrongPrivilege, err.Error())
 	}
-}
-
-// wrongGrant is a read that should have been allowed and was not, or the reverse.
-type wrongGrant struct {
-	error
-	at time.Duration
 }
 
 // checkGrant returns an error if a node does not apply the last GRANT or REVOKE of a table.
@@ -67,13 +59,8 @@ func (r *round) checkGrant(t *table, n *node) error {
 	return nil
 }
 
-// checkGrants reports what the reader has found while no node could lag, and tries all nodes again.
+// checkGrants lets the reader try all tables at all nodes.
 func (r *round) checkGrants() {
-	for _, wrong := range r.wrongGrants {
-		if !r.history.stale(wrong.at) {
-			r.report(wrongPrivilege, "at %.4f: %v", wrong.at.Seconds(), wrong.error)
-		}
-	}
 	for _, t := range r.defined {
 		for _, n := range r.members() {
 			if err := r.checkGrant(t, n); err != nil {

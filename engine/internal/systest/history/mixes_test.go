@@ -91,6 +91,7 @@ func mixes(r *rand.Rand) []*mix {
 	jobMix := func(name string, appenders int, jobs ...job) *mix {
 		return (&mix{name: name, keys: one, kills: r.IntN(2) * 2}).withJobs(appenders, jobs...)
 	}
+	rivals := []action{contestSchema, contestRole, contestIndex}
 	sales, deletions := []action{bookSale}, []action{deleteElsewhere}
 	retention := &mix{name: "retention", keys: two, retain: true, sessions: [][]action{kept, kept, loads, loads, reads, {backup}}}
 	return []*mix{
@@ -105,6 +106,9 @@ func mixes(r *rand.Rand) []*mix {
 		{name: "skew", keys: two, strict: r.IntN(4) > 0, undo: maybe(), sessions: [][]action{{closeBooks}, sales, sales, sales, reads}},
 		{name: "large", keys: one, large: true, kills: 2, sessions: [][]action{
 			{writeLarge}, {writeLarge}, {writeLarge}, {readLarge, insert, update},
+		}},
+		{name: "rivals", keys: one, grants: true, kills: r.IntN(2) * 2, sessions: [][]action{
+			{contestSchema}, {contestRole}, {contestIndex}, rivals, rivals, {grantOrRevoke, replace, insert},
 		}},
 		{name: "upserts", keys: three, sessions: [][]action{upserts, upserts, upserts, upserts, reads}},
 		{name: "crash-while-replacing", keys: one, kills: 12, sessions: [][]action{

@@ -46,12 +46,12 @@ type round struct {
 	numbers, upserts, backupsBegun atomic.Int64
 	over                           atomic.Bool // the sessions begin nothing new
 
-	mu          sync.Mutex
-	history     history
-	backups     map[string]*step // by directory
-	wrongGrants []wrongGrant
-	events      []string      // the faults
-	idle        time.Duration // for which the sessions were held back
+	mu       sync.Mutex
+	history  history
+	backups  map[string]*step // by directory
+	observed []observation
+	events   []string      // the faults
+	idle     time.Duration // for which the sessions were held back
 }
 
 func (r *round) now() time.Duration { return time.Since(r.begun) }
@@ -106,6 +106,27 @@ func (r *round) report(kind anomaly, format string, args ...any) {
 	r.findings = append(r.findings, string(kind)+": "+fmt.Sprintf(format, args...))
 }
 
+// observation is a finding of a session, which counts unless a node could lag at its time.
+type observation struct {
+	kind anomaly
+	text string
+	at   time.Duration
+}
+
+func (r *round) observe(kind anomaly, text string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.observed = append(r.observed, observation{kind, text, r.now()})
+}
+
+func (r *round) reportObservations() {
+	for _, o := range r.observed {
+		if !r.history.stale(o.at) {
+			r.report(o.kind, "at %.4f: %s", o.at.Seconds(), o.text)
+		}
+	}
+}
+
 // disturb notes that a fault began, or a node was missed, at a time.
 func (r *round) disturb(at time.Duration) {
 	r.mu.Lock()
@@ -150,6 +171,7 @@ func (r *round) play() error {
 		return err
 	}
 	r.noteMissedNodes()
+	r.reportObservations()
 	r.reportLargeReads()
 	if err := r.checkLeftovers(); err != nil {
 		return err
