@@ -60,7 +60,8 @@
 //
 // The log takes the appends that have a version, loaded files or reads to record, and on a node
 // alone those of transactions. They need no write lock either (tx_deferred.go): each builds its
-// record on the latest state, under the short commit lock of its table.
+// record on the latest state, under the short commit lock of its table. If that is lost with the
+// leader, and another commit comes first, the append takes it again.
 //
 // Any other transaction locks each name that it changes, and then moves its snapshot forward,
 // unless a table that it has read was written since (tx_snapshot.go). The appended rows that it
@@ -174,6 +175,10 @@
 // Entries override what the log says of their table (log_override.go). A provisional change waits
 // for a majority to confirm it (catalogue_provisional.go). There is no log in a [Mesh] whose
 // program lacks package cluster/replicate (tx_legacy.go).
+//
+// A change that depends on other tables has a guard (tx_guard.go), which is checked just before the
+// commit, by either route. So a new table in a schema, or with an owner, asks the leader for
+// lockGuarding before it gets its entry. Without a majority it goes on unordered.
 //
 // A commit that a majority has acknowledged is undone only by a statement that has seen it, or by
 // [Node.Forget]. A node that may miss such commits warns; see [Node.CheckStale].
