@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/optionerr"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -21,6 +22,7 @@ func init() {
 		"ending":        ErrEnding,
 		"client file":   statement.ErrClientFile,
 		"tx done":       statement.ErrTxDone,
+		"lock timeout":  activity.ErrLockTimeout,
 		"killed":        statement.ErrKilled,
 		"sor no rows":   sor.ErrNoRows,
 		"sor not sor":   sor.ErrNotSoR,

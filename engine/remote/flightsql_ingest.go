@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
@@ -35,7 +36,10 @@ func (f *flightSQL) DoPutCommandStatementIngest(ctx context.Context, in flightsq
 			Replace: o.GetIfExists() == flightsql.TableDefinitionOptionsTableExistsOptionReplace,
 			Open: func(ctx context.Context, _ sqltype.Schema) (func() (*vector.Batch, error), error) {
 				rows.Losses = loss.From(ctx)
-				return rows.Next, nil
+				return func() (*vector.Batch, error) {
+					defer activity.Of(ctx).AwaitClient()()
+					return rows.Next()
+				}, nil
 			},
 		}
 		types := map[int]sqltype.Type{}
