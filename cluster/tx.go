@@ -106,15 +106,15 @@ var errTxEnded = fmt.Errorf("the transaction is %w", ErrClosed)
 // Savepoint is a state of a transaction.
 type Savepoint struct {
 	changed changes
-	checks  []Condition // those of Tx.guard
-	locked  int         // the length of Tx.locked
+	checks  int // the number of the conditions of Tx.guard
+	locked  int // the length of Tx.locked
 }
 
 // Savepoint returns the present state of tx, which is valid until Release.
 func (tx *Tx) Savepoint() *Savepoint {
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
-	p := &Savepoint{tx.changed, tx.guard.checks, len(tx.locked)}
+	p := &Savepoint{tx.changed, len(tx.guard.checks), len(tx.locked)}
 	tx.savepoints[p] = true
 	return p
 }
@@ -124,7 +124,8 @@ func (tx *Tx) RollbackTo(p *Savepoint) {
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
 	if tx.savepoints[p] {
-		tx.changed, tx.guard.checks = p.changed, p.checks
+		tx.changed = p.changed
+		tx.guard.keepFirst(p.checks)
 	}
 }
 

@@ -62,6 +62,9 @@ func (g *guard) add(check Condition) {
 	}
 }
 
+// keepFirst removes all but the first n conditions.
+func (g *guard) keepFirst(n int) { g.checks = g.checks[:min(n, len(g.checks))] }
+
 // Prerequisites returns the Condition under which an object may get a name and some rights, such as
 // that its schema and its owner still exist. It returns nil if there is none. ctx is that of the
 // change.

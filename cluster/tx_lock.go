@@ -207,7 +207,8 @@ func (tx *Tx) AbortTo(p *Savepoint) {
 	if later[tx.deferred] {
 		tx.deferred = ""
 	}
-	tx.changed, tx.guard.checks, tx.locked = p.changed, p.checks, tx.locked[:p.locked]
+	tx.changed, tx.locked = p.changed, tx.locked[:p.locked]
+	tx.guard.keepFirst(p.checks)
 }
 
 func (tx *Tx) isExclusive(name string) bool {
