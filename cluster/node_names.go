@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/tables/access"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
 
@@ -155,6 +156,8 @@ func (n *Node) rename(ctx context.Context, from, to string) error {
 	if err := n.holdAppends(ctx, &held, locks.Schema.Of(from)); err != nil {
 		return err
 	}
+	ctx, unguard := withGuard(ctx, n.conditionOf(ctx, to, access.Rights{}))
+	defer unguard()
 	return n.renameLocked(ctx, from, to)
 }
 

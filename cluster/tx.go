@@ -107,6 +107,7 @@ var errTxEnded = fmt.Errorf("the transaction is %w", ErrClosed)
 // Savepoint is a state of a transaction.
 type Savepoint struct {
 	changed changes
+	checks  int // the number of the conditions of Tx.guard
 	locked  int // the length of Tx.locked
 }
 
@@ -114,7 +115,7 @@ type Savepoint struct {
 func (tx *Tx) Savepoint() *Savepoint {
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
-	p := &Savepoint{tx.changed, len(tx.locked)}
+	p := &Savepoint{tx.changed, len(tx.guard.checks), len(tx.locked)}
 	tx.savepoints[p] = true
 	return p
 }
@@ -125,6 +126,7 @@ func (tx *Tx) RollbackTo(p *Savepoint) {
 	defer tx.mu.Unlock()
 	if tx.savepoints[p] {
 		tx.changed = p.changed
+		tx.guard.keepFirst(p.checks)
 	}
 }
 
@@ -150,7 +152,7 @@ func (tx *Tx) Commit(ctx context.Context) error {
 	ctx = tx.ordered(ctx)
 	if tx.logError() == nil && (hasSources || !tx.fitsSegment()) {
 		before := tx.Savepoint()
-		err := tx.commitRecord(ctx, changed)
+		err := tx.commitWithRetry(ctx, changed, before)
 		// A record copies the segments that it adopts, whose nodes may be down.
 		lacksNode := errors.Is(err, ErrUnavailable) && !mayHaveCommitted(err) && tx.fitsSegment()
 		if !errors.Is(err, ErrNoMajority) && !lacksNode {

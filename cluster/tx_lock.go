@@ -235,6 +235,7 @@ func (tx *Tx) AbortTo(p *Savepoint) {
 		tx.deferred = ""
 	}
 	tx.changed, tx.locked = p.changed, tx.locked[:p.locked]
+	tx.guard.keepFirst(p.checks)
 }
 
 func (tx *Tx) isExclusive(name string) bool {

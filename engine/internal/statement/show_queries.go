@@ -92,13 +92,11 @@ func (all *clusterActivity) details(at activity.Place) []any {
 	} else if waiting == "" && e.AwaitsClient {
 		waiting = fmt.Sprintf("%s for %.0f s", forClient, e.Waited)
 	}
-	var blockers, held []string
+	var blockers []string
 	for _, p := range all.blockers[at] {
 		blockers = append(blockers, all.id(p.Node, all.at(p).Number))
 	}
-	for _, l := range e.Holds {
-		held = append(held, describeLock(l))
-	}
+	held := describeHeld(e.Holds)
 	return []any{memory, kind, orNull(waiting), orNull(listOf(blockers)), orNull(listOf(held)), orNull(names.Show(e.Text))}
 }
 
@@ -108,6 +106,18 @@ func describeLock(l activity.Lock) string {
 		return l.Kind + " " + forLock
 	}
 	return l.Kind + " " + forLock + " on " + names.Show(l.Subject)
+}
+
+// describeHeld returns the subjects of locks, each with its kinds: sales (change, write).
+func describeHeld(locks []activity.Lock) (texts []string) {
+	kinds := map[string][]string{}
+	for _, l := range locks {
+		kinds[l.Subject] = append(kinds[l.Subject], l.Kind)
+	}
+	for subject, all := range kinds {
+		texts = append(texts, fmt.Sprintf("%s (%s)", names.Show(cmp.Or(subject, "cluster")), listOf(all)))
+	}
+	return texts
 }
 
 // maxListed is the number of blockers or locks that a row of SHOW ALL QUERIES names.

@@ -99,7 +99,7 @@ func TestAnOperatorEndsATransactionOnAnotherNode(t *testing.T) {
 		})
 		blocker := work[forgotten]
 		shown := blocker["kind"] + ", " + blocker["waiting"] + ", " + blocker["holds"]
-		if blocker["id"] != work[migration]["blocked_by"] || !regexp.MustCompile(`^transaction, client.* lock on t`).MatchString(shown) {
+		if blocker["id"] != work[migration]["blocked_by"] || !regexp.MustCompile(`^transaction, client for .*, t \(`).MatchString(shown) {
 			t.Fatalf("%v waits for %v", work[migration], blocker)
 		}
 		nodes[0].connect(t, "", "KILL "+blocker["id"])
