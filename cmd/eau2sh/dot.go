@@ -170,7 +170,7 @@ func (sh *shell) dotHelp(ctx context.Context, pattern string) error {
 A statement ends with a semicolon, or with \G to show a line for each value.
 .help sql shows common statements, and .help load those with that word.
 A file is a table: SELECT COUNT(*) FROM 'commits.sor';
-SHOW QUERIES lists what runs now, and KILL id ends it.
+SHOW [ALL] QUERIES lists what runs now, and KILL id ends it.
 Commands can be shortened: .t for .tables would be ambiguous, .ta is enough.
 Ctrl-C ends a query or clears the line, Ctrl-D leaves, Ctrl-R searches the
 history, TAB completes.

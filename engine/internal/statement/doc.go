@@ -20,6 +20,11 @@
 // write_kind.go decides how an insert locks, and statement.change (transaction.go) runs all other
 // writes in a cluster.Tx. statement_retry.go lists why a statement or a part of it runs again.
 //
+// # Waits
+//
+// Statements and transactions are in the node's activity.Registry (core_running.go). SHOW QUERIES,
+// KILL, pg_locks and the check for stalled clients read the lists of all nodes (core_activity.go).
+//
 // # Privileges
 //
 // Core.allow (rights_allow.go) makes every check. A statement is checked before it takes locks, by
