@@ -60,11 +60,11 @@ func TestPostgreSQLsToolsSeeAWaitForALock(t *testing.T) {
 	const ann = " FROM pg_stat_activity WHERE query = 'DELETE FROM t'"
 	m.await("root", "SELECT wait_event_type || wait_event"+ann, "Lockrelation")
 	ofHolder := " FROM pg_stat_activity WHERE pid = " + holder
-	m.play(`root: SELECT pg_blocking_pids(pid)::text` + ann + ` => {` + holder + `}
+	m.play(`root: SELECT unnest(pg_blocking_pids(pid))` + ann + ` => ` + holder + `
 		root: SELECT state || ', ' || wait_event || ', ' || (xact_start IS NOT NULL)` + ofHolder +
 		` => idle in transaction, ClientRead, true
 		root: SELECT string_agg(granted::text, ' ' ORDER BY granted) FROM pg_locks WHERE relation = 't'::regclass => false true
-		ann/2: SELECT pg_blocking_pids(pid)::text` + ann + ` => {` + holder + `}
+		ann/2: SELECT unnest(pg_blocking_pids(pid))` + ann + ` => ` + holder + `
 		ann/2: SELECT query || count(client_addr) || count(client_port)` + ofHolder + ` GROUP BY query => <insufficient privilege>00
 		ann/2: SELECT client_addr::text` + ann + ` => 127.0.0.1`)
 	if w := m.Waits(); w.ForLock != 1 || w.LockTime == 0 {
