@@ -156,7 +156,8 @@ func Blockers(lists [][]Entry) map[Place][]Place {
 			for _, l := range e.Holds {
 				holders[l.exclusive()] = append(holders[l.exclusive()], claim{Place{node, i}, l.Shared, 0})
 			}
-			if l := e.Awaits; e.AwaitsLock() && e.Transaction == 0 {
+			if e.AwaitsLock() && e.Transaction == 0 {
+				l := e.Awaits
 				waiters[l.exclusive()] = append(waiters[l.exclusive()], claim{Place{node, i}, l.Shared, e.Waited})
 			}
 		}

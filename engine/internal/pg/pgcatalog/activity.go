@@ -88,7 +88,8 @@ func (l Lock) mode() string {
 func advisoryIDs(key string) (classID, objID, objSubID int64) {
 	firstText, secondText, isPair := strings.Cut(key, ",")
 	first, _ := strconv.ParseInt(firstText, 10, 64) // 0 for a key that is no number
-	if second, _ := strconv.ParseInt(secondText, 10, 64); isPair {
+	second, _ := strconv.ParseInt(secondText, 10, 64)
+	if isPair {
 		return int64(uint32(first)), int64(uint32(second)), 2
 	}
 	return int64(uint32(first >> 32)), int64(uint32(first)), 1
