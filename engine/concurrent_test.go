@@ -116,9 +116,14 @@ func TestManyUsersOfOneEngine(t *testing.T) {
 		if err := e.Drop(t.Context(), "t"); err != nil {
 			t.Error(err)
 		}
-		if err := Core(e).Memory.Grow(Core(e).Memory.Limit()+1, "all"); err == nil { // files in place are kept until memory is needed
+		memory := Core(e).Memory
+		if err := memory.Grow(memory.Limit()+1, "more than all"); err == nil {
 			t.Error("there is more memory than the limit")
 		}
+		if err := memory.Grow(memory.Limit(), "all"); err != nil { // files in place are kept until memory is needed
+			t.Fatal(err)
+		}
+		memory.Shrink(memory.Limit())
 		if n := MemoryUsed(e); n != 0 {
 			t.Errorf("%d bytes of the budget are still taken", n)
 		}
