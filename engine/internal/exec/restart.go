@@ -90,9 +90,10 @@ func (q *query) feedInput(n plan.Node, s *countSink) error {
 	r := &restarts{o: q.opt, hasEffects: hasEffects(n), lackedDisk: outer.lackedDisk}
 	s.restarts = r
 	for {
-		err := q.isolated(func(q *query) error {
-			r.attach(q)
-			return q.feed(n, s)
+		err := q.isolated(func(input *query) error {
+			r.attach(input)
+			input.passErrorsTo(q)
+			return input.feed(n, s)
 		})
 		if r.gaveWay == nil {
 			return err
@@ -101,6 +102,18 @@ func (q *query) feedInput(n plan.Node, s *countSink) error {
 			return err
 		}
 		q.opt.Stats.forget(n)
+	}
+}
+
+// passErrorsTo lets the error of a worker end outer too, unless q has given way. Other workers may
+// wait for this one in a sink of outer, which does not see the end of q.
+func (q *query) passErrorsTo(outer *query) {
+	ctx, cancel := q.ctx, q.cancel
+	q.cancel = func(cause error) {
+		cancel(cause)
+		if _, gaveWay := context.Cause(ctx).(*errGaveWay); cause != nil && !gaveWay {
+			outer.cancel(cause)
+		}
 	}
 }
 

@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"testing/synctest"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
 // attempts returns how often a plan runs, if its first attempt is f and the next succeed.
@@ -76,4 +78,36 @@ func TestAPlanDoesNotRestartAfterOtherNodesHaveWrittenItsRows(t *testing.T) {
 	if count != 1 {
 		t.Errorf("%d attempts", count)
 	}
+}
+
+// failsLate is an operator whose first morsel fails when the workers of later ones wait for it.
+type failsLate struct {
+	plan.Node
+	err error
+}
+
+func (n failsLate) feed(q *query, s sink) error { return q.pipeline(n, s) }
+func (failsLate) morsels() int                  { return 100 }
+
+func (n failsLate) read(_ context.Context, _, m int, _ func(*vector.Batch) error) error {
+	if m > 0 {
+		return nil
+	}
+	synctest.Wait()
+	return n.err
+}
+
+func TestAnErrorInALaterInputOfAUnionEndsTheWorkersThatWaitForTheirTurn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fields, rows := randomRows(10, 1)
+		scan, failure := scanAll(newTable(fields, rows, 10)), errors.New("a bad value")
+		bad := failsLate{&plan.Project{Input: &plan.Sort{Input: scan}}, failure}
+		for _, later := range []plan.Node{bad, &plan.Union{Ins: []plan.Node{scan, bad}}} {
+			n := &plan.Union{Ins: []plan.Node{scan, later}}
+			got, err := collectErr(t.Context(), n, Options{Threads: 2, Memory: NewMemory(64 << 20)})
+			if len(got) < len(rows) || !errors.Is(err, failure) {
+				t.Errorf("%d rows, %v", len(got), err)
+			}
+		}
+	})
 }
