@@ -47,7 +47,7 @@ func sameID(from, to column.Type) Overload {
 // SameNumber takes a FLOAT, the BOOL, INT or whole FLOAT that it was converted to for a column, the
 // name of that column, and advice. It returns the second, and notes the rows in which that is
 // another number.
-var SameNumber = withKind("SAME NUMBER", sameNumber(column.Bool), sameNumber(column.Int), sameNumber(column.Float))
+var SameNumber = since(10, withKind("SAME NUMBER", sameNumber(column.Bool), sameNumber(column.Int), sameNumber(column.Float)))
 
 func sameNumber(to column.Type) Overload {
 	types := []column.Type{column.Float, to, column.String, column.String}
@@ -82,7 +82,7 @@ var SameFloat = since(11, withKind("SAME FLOAT", Overload{
 
 // ExactNumber takes a FLOAT, and the end of an error message. It returns the BOOL or INT that is
 // the same number, and fails if there is none.
-var ExactNumber = withKind("EXACT NUMBER", try2(exactBool), try2(exactInt))
+var ExactNumber = since(10, withKind("EXACT NUMBER", try2(exactBool), try2(exactInt)))
 
 func exactBool(x float64, context string) (bool, error) {
 	if x != 0 && x != 1 {

@@ -32,8 +32,8 @@ const (
 
 // CastParts has the overloads of NestedCast and BareCast, with PartRules as a last argument. Its
 // types may have the domains of integers, enums and texts with a length.
-var CastParts = partial(strict("CAST PARTS",
-	withPartRules(nestedCastWith), withPartRules(bareCastWith)))
+var CastParts = since(9, partial(strict("CAST PARTS",
+	withPartRules(nestedCastWith), withPartRules(bareCastWith))))
 
 func withPartRules(overload func(PartRules) Overload) Overload {
 	o := overload(0)

@@ -11,17 +11,17 @@ import (
 // The functions that read scalars from texts. Each Try variant is NULL where the other one fails.
 var (
 	// TryFromText is the variant of FromText.
-	TryFromText = partial(strict("CAST OR NULL", orNull(readBool), orNull(readInt), orNull(readFloat)))
+	TryFromText = since(9, partial(strict("CAST OR NULL", orNull(readBool), orNull(readInt), orNull(readFloat))))
 	// TryBytea is the variant of ToBytea.
-	TryBytea = partial(strict("BYTEA OR NULL", orNull(readBytea)))
+	TryBytea = since(9, partial(strict("BYTEA OR NULL", orNull(readBytea))))
 	// GroupedNumber reads a number that may have underscores between its digits. Its overloads
 	// return a FLOAT, and the text without them.
-	GroupedNumber    = strict("GROUPED NUMBER", orNoNumber(groupedFloat), orNoNumber(groupedDigits))
-	TryGroupedNumber = partial(strict("GROUPED NUMBER OR NULL", orNull(groupedFloat), orNull(groupedDigits)))
+	GroupedNumber    = since(9, strict("GROUPED NUMBER", orNoNumber(groupedFloat), orNoNumber(groupedDigits)))
+	TryGroupedNumber = since(9, partial(strict("GROUPED NUMBER OR NULL", orNull(groupedFloat), orNull(groupedDigits))))
 	// SignedParts is AppendSignedParts.
-	SignedParts = withKind("SIGNED PARTS", text1(func(dst []byte, s string) ([]byte, error) {
+	SignedParts = since(9, withKind("SIGNED PARTS", text1(func(dst []byte, s string) ([]byte, error) {
 		return AppendSignedParts(dst, s), nil
-	}).safe())
+	}).safe()))
 )
 
 // EpochText is the time that the word epoch stands for.

@@ -23,7 +23,7 @@ var (
 )
 
 func quotientFunc(name string, args []column.Type, eval Kernel, s safety) *Func {
-	return &Func{Name: name, Class: "quotient", Usage: name + "(x, …)",
+	return &Func{Name: name, Class: "quotient", Since: 9, Usage: name + "(x, …)",
 		Overloads: allSafeIf(s, Overload{Args: args, Result: column.Float, Eval: eval})}
 }
 
