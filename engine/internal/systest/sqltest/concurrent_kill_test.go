@@ -144,7 +144,7 @@ func TestALoadThatWaitsForItsClientIsKilled(t *testing.T) {
 
 func TestANodeThatDoesNotAnswerIsMissingInTheList(t *testing.T) {
 	nodes := OpenNodes(t, 3, 2, Options{})
-	Core(nodes[1]).Node.Handle("queries", func(ctx context.Context, _ []byte, _ func([]byte) error) error {
+	Core(nodes[1]).Node.Handle("activity", func(ctx context.Context, _ []byte, _ func([]byte) error) error {
 		<-ctx.Done()
 		return ctx.Err()
 	})
