@@ -513,12 +513,9 @@ func (d *definition) addKey(a syntax.Alteration) (err error) {
 			cols, k.Columns = append(cols, col), append(k.Columns, d.Columns[col].Name)
 		}
 	}
-	isIndex := slices.ContainsFunc(d.Indexes, func(x cluster.Index) bool { return strings.EqualFold(x.Name, k.Name) })
 	switch named := k.Name != "" && keyCalled(d.Schema, d.table, k.Name) >= 0; {
-	case (named || isIndex) && a.Optional:
+	case named && a.Optional:
 		return nil
-	case isIndex:
-		err = d.codedErrorf(sqlstate.DuplicateObject, a.Name, "", "%s has an index %s already", d.table, k.Name)
 	case named:
 		err = d.errorf(a.Name, "", "%s has a key %s already", d.table, k.Name)
 	case a.Columns == nil:
@@ -541,7 +538,29 @@ func (d *definition) addKey(a syntax.Alteration) (err error) {
 	}
 	d.Keys = append(d.Keys, k)
 	d.constrain(a.Text)
+	if err == nil {
+		d.renameIndexCalled(k.Name)
+	}
 	return err
+}
+
+// renameIndexCalled frees the name of an index for a new key, which has always been allowed to take
+// it.
+func (d *definition) renameIndexCalled(name string) {
+	indexCalled := func(name string) int {
+		return slices.IndexFunc(d.Indexes, func(x cluster.Index) bool { return strings.EqualFold(x.Name, name) })
+	}
+	i := indexCalled(name)
+	if i < 0 {
+		return
+	}
+	free := name
+	for n := 1; indexCalled(free) >= 0 || keyCalled(d.Schema, d.table, free) >= 0; n++ {
+		free = fmt.Sprint(name, n)
+	}
+	d.Indexes = slices.Clone(d.Indexes)
+	d.Indexes[i].Name = free
+	Warn(d.s.ctx, fmt.Sprintf("%s had an index %s already, which is now called %s", d.table, name, free))
 }
 
 func isPrimary(k cluster.UniqueKey) bool { return k.Primary }

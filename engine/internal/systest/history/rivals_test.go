@@ -150,7 +150,8 @@ func contestIndex(s *session) {
 		"CREATE INDEX $i ON $t (b)", "CREATE UNIQUE INDEX $i ON $t (b)", "ALTER INDEX $j RENAME TO $i",
 	})
 	one, other := r.race(strict+first, strict+second)
-	if one == committed && other == committed {
+	renamesRival := strings.Contains(second, "UNIQUE")
+	if one == committed && other == committed && !renamesRival {
 		r.fail(first, second, "both have succeeded")
 	} else if one == committed || other == committed {
 		if has, ok := r.lists(indexes, "$i"); ok && !has {

@@ -10,7 +10,6 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
-	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
@@ -344,11 +343,14 @@ func TestCreateInASchemaAndForARoleNeedsNoMajority(t *testing.T) {
 
 func TestTheIndexesOfATableHaveDifferentNames(t *testing.T) {
 	e := OpenEngine(t, Options{Strict: true})
-	RunAll(t, e, "CREATE TABLE t (a INT, b INT)", "CREATE INDEX i ON t (a)")
-	for _, text := range []string{"CREATE UNIQUE INDEX I ON t (b)", "ALTER TABLE t ADD CONSTRAINT i UNIQUE (b)"} {
-		if _, err := e.Exec(t.Context(), text); sqlstate.Of(err) != sqlstate.DuplicateObject {
-			t.Errorf("%s: %v", text, err)
+	for _, text := range []string{
+		"CREATE UNIQUE INDEX i ON t (b)", "CREATE UNIQUE INDEX IF NOT EXISTS i ON t (b)",
+		"ALTER TABLE t ADD CONSTRAINT i UNIQUE (b)",
+	} {
+		RunAll(t, e, "CREATE OR REPLACE TABLE t (a INT, b INT)", "CREATE INDEX i ON t (a)", "CREATE INDEX i1 ON t (a)")
+		if r, err := e.Exec(t.Context(), text); err != nil || len(r.Warnings) != 1 {
+			t.Errorf("%s: %+v, %v", text, r, err)
 		}
+		Expect(t, e, "SELECT string_agg(indexname, '' ORDER BY indexname) FROM pg_indexes => 'ii1i2'")
 	}
-	RunAll(t, e, "CREATE UNIQUE INDEX IF NOT EXISTS i ON t (b)", "INSERT INTO t VALUES (1, 1), (2, 1)")
 }
