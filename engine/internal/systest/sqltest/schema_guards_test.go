@@ -351,6 +351,6 @@ func TestTheIndexesOfATableHaveDifferentNames(t *testing.T) {
 		if r, err := e.Exec(t.Context(), text); err != nil || len(r.Warnings) != 1 {
 			t.Errorf("%s: %+v, %v", text, r, err)
 		}
-		Expect(t, e, "SELECT string_agg(indexname, '' ORDER BY indexname) FROM pg_indexes => 'ii1i2'")
+		Expect(t, e, "SELECT string_agg(indexname, '' ORDER BY indexname) FROM pg_indexes => ii1i2")
 	}
 }
