@@ -111,7 +111,6 @@ func (n *Node) startDiskWatch() {
 	var ctx context.Context
 	ctx, d.stop = context.WithCancel(context.Background())
 	d.watchers.Go(func() { n.watchDisk(ctx) })
-	d.watchers.Go(func() { n.logIfBroken(ctx) })
 	d.watchers.Go(func() { d.probeOnRequest(ctx) })
 }
 
@@ -129,11 +128,12 @@ func (d *disk) stopWatch() {
 // watchDisk acts on stalls and errors of the disk until ctx ends. It sleeps while the disk is idle.
 func (n *Node) watchDisk(ctx context.Context) {
 	var before diskhealth.Status
-	lateTicks := 0
+	lateTicks, poisoned := 0, n.disk.directory.Poisoned()
 	for {
 		if !before.Busy {
 			select {
 			case <-n.disk.monitor.Activity():
+			case <-poisoned:
 			case <-ctx.Done():
 			}
 		}
@@ -149,6 +149,10 @@ func (n *Node) watchDisk(ctx context.Context) {
 		if now.FailedAt.Sub(before.FailedAt) > failureMemory {
 			n.logger().Error("the disk of this node stores nothing more", "error", now.Failure)
 		}
+		if err := n.disk.broken(); err != nil && poisoned != nil {
+			n.logger().Error("this node takes no changes until it is restarted: check its disk, and restart it", "error", err)
+			poisoned = nil
+		}
 		if g := n.group.Load(); g != nil && now.FailedAt.After(before.FailedAt) {
 			(*g).NoteDiskFailure()
 		}
@@ -157,16 +161,6 @@ func (n *Node) watchDisk(ctx context.Context) {
 			lateTicks = 0
 		}
 		before = now
-	}
-}
-
-// logIfBroken tells the operator when the directory needs a restart, unless ctx ends first.
-func (n *Node) logIfBroken(ctx context.Context) {
-	select {
-	case <-n.disk.directory.Poisoned():
-		n.logger().Error("this node takes no changes until it is restarted: check its disk, and restart it",
-			"error", n.disk.broken())
-	case <-ctx.Done():
 	}
 }
 
