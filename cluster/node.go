@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/cluster/internal/consensus"
+	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/column"
@@ -81,6 +82,7 @@ type Node struct {
 
 	checkKeys     KeyCheck
 	checkRows     RowCheck
+	prerequisites Prerequisites
 	rewriter      Rewriter
 	chunkRows     func() int    // see SetRewriter
 	births        atomic.Uint64 // counts the stored pieces
@@ -95,10 +97,10 @@ type Node struct {
 	sorter        compactor // sorts take long, and appends may wait for merges
 	retention     retention
 	activity      activity.Registry
-	copying       ctxMutex   // held by a repair, and by copyLoneReplicas
-	commits       ctxMutex   // serializes commits and renames in a cluster
-	locks         lockTable  // the locks that this node manages, for other nodes too
-	change        sync.Mutex // held while the catalogue is changed, on disk and in memory
+	copying       ctxMutex    // held by a repair, and by copyLoneReplicas
+	commits       ctxMutex    // serializes commits and renames in a cluster
+	locks         locks.Table // the locks that this node manages, for other nodes too
+	change        sync.Mutex  // held while the catalogue is changed, on disk and in memory
 	mu            sync.RWMutex
 	catalogue     catalogue
 	arrivals      arrivals
@@ -395,9 +397,11 @@ func (n *Node) create(ctx context.Context, e Entry, o TableOptions) (*Writer, er
 	} else if n.touchesHistory(e, o) {
 		w.publisher = logPublisher(n.Begin().createAndCommit)
 	}
-	if err := w.askCreator(ctx); err != nil {
+	rights, err := w.askCreator(ctx)
+	if err != nil {
 		return nil, err
 	}
+	w.condition = n.conditionOf(ctx, name, rights)
 	if err := w.begin(ctx); err != nil {
 		return nil, failTable("load", name, err)
 	}
@@ -413,14 +417,21 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 			return nil, err
 		}
 		defer release()
+		ctx = locks.Holding(ctx, locks.Appending.Of(w.name))
+	} else if w.replacement != nil {
+		ctx = w.replacement.locks.Context(ctx)
 	}
 	e := w.entry
 	e.ID = s.id
 	if e.Of != "" {
 		e.View = w.originMark()
 	}
+	ctx, release := withGuard(ctx, w.condition)
+	defer release()
 	if n.net != nil {
 		return n.announce(ctx, e, w, s, copies)
+	} else if err := n.checkGuardOf(ctx, w); err != nil {
+		return nil, err
 	}
 	n.change.Lock()
 	defer n.change.Unlock()
