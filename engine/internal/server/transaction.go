@@ -116,7 +116,7 @@ func (c *Conn) count(t *transaction, n int) {
 		t.idle.Stop()
 	}
 	t.idle, t.running = nil, t.running+n
-	t.Touch()
+	t.SetIdle(t.running == 0)
 	if t.running > 0 || c.all.open[t.key] != t {
 		return
 	}

@@ -122,6 +122,9 @@ func (t *Transaction) Touch() {
 	}
 }
 
+// SetIdle records whether t waits for the next request of its client, for which IdleLimit holds.
+func (t *Transaction) SetIdle(isIdle bool) { t.work.Load().SetIdle(isIdle) }
+
 // abortAfter aborts the open transaction if it has not ended within a time.
 func (t *Transaction) abortAfter(limit time.Duration, err error) {
 	number := t.Number()

@@ -94,8 +94,17 @@ func (r *Registry) states() (shown []*state) {
 func (w *Work) HasStalledWithLocks() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	isLate := w.stallLimit > 0 && time.Since(w.heard) >= w.stallLimit
+	limit := w.currentStallLimit()
+	isLate := limit > 0 && time.Since(w.heard) >= limit
 	return isLate && len(w.held) > 0 && w.awaitsClient()
+}
+
+// currentStallLimit returns 0 if w cannot stall now. w.mu must be held.
+func (w *Work) currentStallLimit() time.Duration {
+	if w.isIdle {
+		return 0
+	}
+	return w.stallLimit
 }
 
 // awaitsClient leaves out the statements of a transaction. w.mu must be held.
@@ -112,7 +121,7 @@ type state struct {
 func (w *Work) state(now time.Time) *state {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	s := &state{work: w, transaction: w.transaction, heard: w.heard, stallLimit: w.stallLimit}
+	s := &state{work: w, transaction: w.transaction, heard: w.heard, stallLimit: w.currentStallLimit()}
 	s.Entry = Entry{
 		Client: w.Client.Addr, User: w.Client.User, ProcessID: w.Client.ProcessID,
 		Kind: w.Kind, Text: cmp.Or(w.lastText, w.Text), Seconds: now.Sub(w.begun).Seconds(),

@@ -66,6 +66,7 @@ type Work struct {
 	waits       []*wait
 	clientCalls int           // see AwaitClient
 	hasResult   bool          // see AwaitFetch
+	isIdle      bool          // see SetIdle
 	heard       time.Time     // when the client last did something
 	lastText    string        // of a transaction: its latest statement
 	stallLimit  time.Duration // of a transaction: that of its latest statement
@@ -121,6 +122,10 @@ func (w *Work) AwaitClient() (stop func()) {
 
 // AwaitFetch records whether w has a result, and waits for its client to ask for more rows.
 func (w *Work) AwaitFetch(waits bool) { w.noteClient(func() { w.hasResult = waits }) }
+
+// SetIdle records whether a transaction waits for the next request of its client. It does not count
+// as stalled then, since its server has another limit for that.
+func (w *Work) SetIdle(isIdle bool) { w.noteClient(func() { w.isIdle = isIdle }) }
 
 // Touch records that the client of w has not stalled.
 func (w *Work) Touch() { w.noteClient(func() {}) }

@@ -33,7 +33,9 @@ func (m *team) await(who, text, want string) {
 // before its statements.
 func workOf(t *testing.T, n *node, password string) map[string]map[string]string {
 	t.Helper()
-	results, err := n.connect(t, password).PgConn().Exec(t.Context(), "SHOW ALL QUERIES").ReadAll()
+	c := n.connect(t, password)
+	defer c.Close(t.Context()) // callers poll
+	results, err := c.PgConn().Exec(t.Context(), "SHOW ALL QUERIES").ReadAll()
 	must(t, err)
 	all := map[string]map[string]string{}
 	for _, values := range results[0].Rows {
@@ -189,4 +191,31 @@ func TestAFullNodeAdmitsItsOperator(t *testing.T) {
 	enginetest.RunAll(t, client, "SHOW NODES", "SHOW TABLES", "SHOW REPLICAS")
 	enginetest.RunAll(t, client, "KILL "+enginetest.RowsOf(t, client, "SHOW QUERIES")[0][0].Str)
 	sleeper.want("ERROR 57014, I")
+}
+
+func TestATransactionWithoutAnIdleLimitKeepsALockThatOthersWant(t *testing.T) {
+	t.Parallel()
+	const limit = "SET idle_in_transaction_session_timeout = '2s'"
+	n := newNode(t)
+	holder := n.connect(t, "", "CREATE TABLE t AS SELECT 1 AS a", "CREATE TABLE u AS SELECT 1 AS a",
+		limit, "BEGIN", "UPDATE t SET a = 2", "SET LOCAL idle_in_transaction_session_timeout = 0")
+	waiter, ended := n.connect(t, ""), make(chan error, 1)
+	go func() {
+		_, err := waiter.Exec(t.Context(), "UPDATE t SET a = a + 10")
+		ended <- err
+	}()
+	enginetest.WaitFor(t, func() bool { return n.Waits().ForLock == 1 || len(ended) == 1 })
+
+	// When a later client with the same limit has lost its lock, the holder has been checked, too.
+	stalled := n.login(t)
+	defer stalled.Close()
+	stalled.query(limit+"; BEGIN; UPDATE u SET a = 2", "SET, BEGIN, UPDATE 1, T")
+	stalled.Send(&pgproto3.Query{String: "COPY u FROM STDIN"})
+	stalled.Flush()
+	n.connect(t, "", "UPDATE u SET a = 3")
+
+	_, err := holder.Exec(t.Context(), "COMMIT")
+	must(t, err)
+	must(t, <-ended)
+	enginetest.Expect(t, n, "FROM t => 12")
 }
