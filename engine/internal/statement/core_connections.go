@@ -66,14 +66,15 @@ func (conn *Connection) activity() pgcatalog.Activity {
 
 // addWork adds some work to the row of its connection. Later work overrides earlier work.
 func addWork(a *pgcatalog.Activity, e activity.Entry, reason schedule.Reason) {
-	begun := time.Now().Add(-time.Duration(e.Seconds * float64(time.Second)))
+	now := time.Now()
+	begun := secondsBefore(now, e.Seconds)
 	if e.Kind == activity.Transaction {
-		a.TransactionBegun, a.Query = begun, e.Text
+		a.TransactionBegun, a.StateBegun, a.Query = begun, secondsBefore(now, e.Waited), e.Text
 	}
 	if e.Kind != activity.Statement {
 		return
 	}
-	a.State, a.QueryBegun, a.Query = "active", begun, e.Text
+	a.State, a.StateBegun, a.QueryBegun, a.Query = "active", begun, begun, e.Text
 	if a.TransactionBegun.IsZero() {
 		a.TransactionBegun = begun
 	}
@@ -85,6 +86,10 @@ func addWork(a *pgcatalog.Activity, e activity.Entry, reason schedule.Reason) {
 	case !e.AwaitsClient:
 		a.WaitType, a.WaitEvent = "", ""
 	}
+}
+
+func secondsBefore(t time.Time, seconds float64) time.Time {
+	return t.Add(-time.Duration(seconds * float64(time.Second)))
 }
 
 // lockType returns the locktype of pg_locks.
@@ -116,7 +121,7 @@ func (c *Core) locks(ctx context.Context) (rows []pgcatalog.Lock) {
 		}
 		if e.AwaitsLock() && e.Kind != activity.Transaction {
 			row := rowOf(e.Awaits)
-			row.WaitBegun = time.Now().Add(-time.Duration(e.Waited * float64(time.Second)))
+			row.WaitBegun = secondsBefore(time.Now(), e.Waited)
 			for _, p := range all.blockers[at] {
 				row.Blockers = append(row.Blockers, int(processOf(p)))
 			}

@@ -16,7 +16,7 @@ type Activity struct {
 	WaitType, WaitEvent         string // "" unless it waits
 	TLS                         bool
 
-	Begun, TransactionBegun, QueryBegun time.Time // zero if there is none
+	Begun, TransactionBegun, QueryBegun, StateBegun time.Time // zero if there is none
 }
 
 func (a Activity) row() row {
@@ -25,6 +25,7 @@ func (a Activity) row() row {
 		"state": a.State, "query": a.Query, "backend_type": "client backend", "ssl": a.TLS,
 		"client_addr": hostOf(a.Addr), "client_port": portOf(a.Addr),
 		"backend_start": timeOf(a.Begun), "xact_start": timeOf(a.TransactionBegun), "query_start": timeOf(a.QueryBegun),
+		"state_change": timeOf(a.StateBegun),
 	}
 	if a.WaitType != "" {
 		r["wait_event_type"], r["wait_event"] = a.WaitType, a.WaitEvent

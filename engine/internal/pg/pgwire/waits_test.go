@@ -219,3 +219,10 @@ func TestATransactionWithoutAnIdleLimitKeepsALockThatOthersWant(t *testing.T) {
 	must(t, <-ended)
 	enginetest.Expect(t, n, "FROM t => 12")
 }
+
+func TestStateChangeFindsAForgottenTransaction(t *testing.T) {
+	newTeam(t, postgresDoor, remote.ServeOptions{}).play(`root/2: BEGIN
+		root/2: SELECT 1 => 1
+		root: SELECT state_change >= xact_start FROM pg_stat_activity WHERE state = 'idle in transaction' => t
+		root: SELECT state_change = query_start FROM pg_stat_activity WHERE state = 'active' => t`)
+}
