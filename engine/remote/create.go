@@ -21,6 +21,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/system/activity"
+	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/access"
 	"github.com/eau2db/eau2/internal/tables/names"
 	"github.com/eau2db/eau2/internal/types/sqltype"
@@ -291,9 +292,7 @@ func (s *service) create(ctx context.Context, request []byte, in *wire.Receiver,
 // writeBlocks adds all rows that a client sends to a table.
 func (s *service) writeBlocks(ctx context.Context, w *load.Writer, in *wire.Receiver, types []column.Type) error {
 	for {
-		stop := activity.Of(ctx).AwaitClient()
-		m, err := in.Next()
-		stop()
+		m, err := s.nextMessage(ctx, in)
 		if errors.Is(err, io.EOF) {
 			return nil
 		} else if err != nil {
@@ -303,6 +302,24 @@ func (s *service) writeBlocks(ctx context.Context, w *load.Writer, in *wire.Rece
 		if err := cmp.Or(writeBlock(ctx, w, m.Block, types), ctx.Err()); err != nil {
 			return err
 		}
+	}
+}
+
+// nextMessage is in.Next, but fails when ctx ends, so that a KILL need not close a connection that
+// has other work. in must not be used after an error.
+func (s *service) nextMessage(ctx context.Context, in *wire.Receiver) (*wire.Message, error) {
+	defer activity.Of(ctx).AwaitClient()()
+	var m *wire.Message
+	received := make(chan error, 1)
+	task.Go(&s.feeding, func() (err error) { // the task ends when the client has been answered, at the latest
+		m, err = in.Next()
+		return err
+	}, func(err error) { received <- err })
+	select {
+	case err := <-received:
+		return m, err
+	case <-ctx.Done():
+		return nil, ctx.Err()
 	}
 }
 

@@ -226,3 +226,29 @@ func TestStateChangeFindsAForgottenTransaction(t *testing.T) {
 		root: SELECT state_change >= xact_start FROM pg_stat_activity WHERE state = 'idle in transaction' => t
 		root: SELECT state_change = query_start FROM pg_stat_activity WHERE state = 'active' => t`)
 }
+
+func TestAKilledWriterLeavesItsClientTheOtherWork(t *testing.T) {
+	n := newNode(t)
+	operator := n.connect(t, "", "CREATE TABLE t (a bigint)", "CREATE TABLE u (a bigint)")
+	client, err := remote.Connect(t.Context(), n.other, remote.ConnectOptions{})
+	must(t, err)
+	defer client.Close()
+	tx, err := client.Begin(t.Context())
+	must(t, err)
+	enginetest.RunAll(t, tx, "INSERT INTO u VALUES (1)")
+	w, err := client.Append(t.Context(), "t")
+	must(t, err)
+	defer w.Abort()
+	var writer map[string]string
+	enginetest.WaitFor(t, func() bool {
+		writer = workOf(t, n, "")["Append t"]
+		return strings.HasPrefix(writer["waiting"], "client")
+	})
+	_, err = operator.Exec(t.Context(), "KILL "+writer["id"])
+	must(t, err)
+	enginetest.WaitFor(t, func() bool { return workOf(t, n, "")["Append t"] == nil })
+	must(t, tx.Commit())
+	if err := w.Commit(t.Context()); err == nil || !strings.Contains(err.Error(), "KILL") {
+		t.Errorf("the writer is told: %v", err)
+	}
+}
