@@ -156,3 +156,12 @@ func TestSummarizeReadsAPipeOnce(t *testing.T) {
 	term.enter(fmt.Sprintf("!mkfifo %s; echo '<7>' >%[1]s &", pipe))
 	term.expect("SUMMARIZE '"+pipe+"';", " 7.0 │")
 }
+
+func TestANarrowScreenShowsWhoWaitsForWhom(t *testing.T) {
+	term := startWithEngine(t, 80, 24)
+	term.enter("SHOW ALL QUERIES;")
+	header := regexp.MustCompile(`│ id +│ blocked_by +│ waiting +│.* statement +│`)
+	if shown := term.shown(); !header.MatchString(shown) {
+		t.Errorf("the screen is\n%s", shown)
+	}
+}

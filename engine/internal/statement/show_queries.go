@@ -17,7 +17,8 @@ import (
 	"github.com/eau2db/eau2/internal/tables/names"
 )
 
-// The columns of SHOW QUERIES, and of SHOW ALL QUERIES. Both have the seconds in the same place.
+// The columns of SHOW QUERIES, and of SHOW ALL QUERIES. The latter has those that matter least in
+// the middle, which a narrow terminal leaves out.
 var (
 	queryColumns = []column.Field{
 		{Name: "id", Type: column.String}, {Name: "node", Type: column.String}, {Name: "client", Type: column.String},
@@ -25,10 +26,10 @@ var (
 		{Name: "statement", Type: column.String}, {Name: "waiting", Type: column.String},
 	}
 	workColumns = []column.Field{
-		{Name: "id", Type: column.String}, {Name: "node", Type: column.String}, {Name: "client", Type: column.String},
-		{Name: "seconds", Type: column.Float}, {Name: "memory", Type: column.Int}, {Name: "kind", Type: column.String},
-		{Name: "waiting", Type: column.String}, {Name: "blocked_by", Type: column.String},
-		{Name: "holds", Type: column.String}, {Name: "statement", Type: column.String},
+		{Name: "id", Type: column.String}, {Name: "blocked_by", Type: column.String},
+		{Name: "waiting", Type: column.String}, {Name: "kind", Type: column.String}, {Name: "holds", Type: column.String},
+		{Name: "memory", Type: column.Int}, {Name: "seconds", Type: column.Float}, {Name: "node", Type: column.String},
+		{Name: "client", Type: column.String}, {Name: "statement", Type: column.String},
 	}
 )
 
@@ -47,28 +48,38 @@ func (s *statement) showQueries(st *syntax.ShowQueries) (*Result, error) {
 			Warn(s.ctx, fmt.Sprintf("node %s runs an older release, so its transactions and locks are missing", m))
 		}
 	}
-	var rows [][]any
+	var shown []activity.Place
 	for at, e := range all.entries {
-		if !st.All && !isQuery(e) || !s.session.seesWorkOf(s.ctx, catalog.RoleID(e.User)) {
-			continue
+		if (st.All || isQuery(e)) && s.session.seesWorkOf(s.ctx, catalog.RoleID(e.User)) {
+			shown = append(shown, at)
 		}
-		if user, ok := s.core.Roles(s.ctx).ByID(catalog.RoleID(e.User)); ok {
-			e.Client = user.Name + "@" + e.Client
-		}
-		row := []any{all.id(at.Node, e.Number), all.members[at.Node].String(), orNull(e.Client), math.Round(e.Seconds*1000) / 1000}
-		if st.All {
-			row = append(row, all.details(at)...)
-		} else {
-			row = append(row, all.nodes[at.Node].Memory[e.Order], e.Text, orNull(all.waitOf(at)))
-		}
-		rows = append(rows, row)
 	}
-	slices.SortStableFunc(rows, func(a, b []any) int { return cmp.Compare(b[3].(float64), a[3].(float64)) })
+	slices.SortStableFunc(shown, func(a, b activity.Place) int { return cmp.Compare(all.at(b).Seconds, all.at(a).Seconds) })
+	columns, rowOf := queryColumns, all.queryRow
 	if st.All {
-		return table(workColumns, rows...), nil
+		columns, rowOf = workColumns, all.workRow
 	}
-	return table(queryColumns, rows...), nil
+	var rows [][]any
+	for _, at := range shown {
+		client := all.at(at).Client
+		if user, ok := s.core.Roles(s.ctx).ByID(catalog.RoleID(all.at(at).User)); ok {
+			client = user.Name + "@" + client
+		}
+		rows = append(rows, rowOf(at, client))
+	}
+	return table(columns, rows...), nil
 }
+
+// queryRow returns the values of queryColumns.
+func (all *clusterActivity) queryRow(at activity.Place, client string) []any {
+	e := all.at(at)
+	return []any{
+		all.id(at.Node, e.Number), all.members[at.Node].String(), orNull(client), shownSeconds(e),
+		all.nodes[at.Node].Memory[e.Order], e.Text, orNull(all.waitOf(at)),
+	}
+}
+
+func shownSeconds(e activity.Entry) float64 { return math.Round(e.Seconds*1000) / 1000 }
 
 func orNull(text string) any {
 	if text == "" {
@@ -77,8 +88,8 @@ func orNull(text string) any {
 	return text
 }
 
-// details returns the values of workColumns from memory on.
-func (all *clusterActivity) details(at activity.Place) []any {
+// workRow returns the values of workColumns.
+func (all *clusterActivity) workRow(at activity.Place, client string) []any {
 	e, memory := all.at(at), int64(0)
 	for _, node := range all.nodes {
 		memory += node.Memory[e.Order]
@@ -96,8 +107,10 @@ func (all *clusterActivity) details(at activity.Place) []any {
 	for _, p := range all.blockers[at] {
 		blockers = append(blockers, all.id(p.Node, all.at(p).Number))
 	}
-	held := describeHeld(e.Holds)
-	return []any{memory, kind, orNull(waiting), orNull(listOf(blockers)), orNull(listOf(held)), orNull(names.Show(e.Text))}
+	return []any{
+		all.id(at.Node, e.Number), orNull(listOf(blockers)), orNull(waiting), kind, orNull(listOf(describeHeld(e.Holds))),
+		memory, shownSeconds(e), all.members[at.Node].String(), orNull(client), orNull(names.Show(e.Text)),
+	}
 }
 
 // describeLock leaves out the node, since the locks of all nodes on a table are one to users.
