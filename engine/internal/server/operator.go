@@ -1,10 +1,9 @@
 package server
 
 import (
-	"regexp"
-
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/match"
 )
 
 // Limits of the statements that AdmitQuery lets in beyond all others.
@@ -14,7 +13,7 @@ const (
 )
 
 // aboutActivity finds the tables and functions of PostgreSQL that show or end work.
-var aboutActivity = regexp.MustCompile(`(?i)\bpg_(stat_activity|locks|blocking_pids|cancel_backend|terminate_backend)\b`)
+var aboutActivity = match.Regexp(`(?i)\bpg_(stat_activity|locks|blocking_pids|cancel_backend|terminate_backend)\b`)
 
 // isForOperators reports whether a statement shows the state of the cluster, or ends work.
 func isForOperators(text string) bool {
@@ -26,7 +25,7 @@ func isForOperators(text string) bool {
 	case *syntax.ShowQueries, *syntax.Kill, *syntax.ShowNodes, *syntax.ShowTables, *syntax.ShowReplicas:
 		return true
 	case *syntax.Select, nil:
-		return aboutActivity.MatchString(text)
+		return aboutActivity().MatchString(text)
 	}
 	return false
 }
