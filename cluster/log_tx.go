@@ -16,19 +16,25 @@ import (
 // commitWithRetry is commitRecord. The commit lock of an append ends with the leader, and then
 // others may commit first. That is no conflict: the append takes the lock again, which moves its
 // rows to the latest state. before is the state of tx before its commit.
+//
+// tx must have no sources. These can pin its snapshot, and then its rows can move only once.
 func (tx *Tx) commitWithRetry(ctx context.Context, changed changes, before *Savepoint) error {
+	name := tx.appendsTo()
+	if changed.Get(name) == nil {
+		return tx.commitRecord(ctx, changed)
+	}
+	_, rows := tx.pendingChunks(changed.Get(name))
+	commitLock := locks.Committing.Of(name)
 	var limit task.RestartLimit
 	for {
-		err := tx.commitRecord(ctx, changed)
-		name := tx.appendsTo()
-		commitLock := locks.Committing.Of(name)
-		if !errors.Is(err, ErrConflict) || name == "" || !tx.locks.Has(commitLock) {
-			return err
+		conflict := tx.commitRecord(ctx, changed)
+		if !errors.Is(conflict, ErrConflict) || !tx.locks.Has(commitLock) {
+			return conflict
 		} else if err := tx.node.CatchUp(ctx); err != nil {
 			return err
 		} else if tx.node.Snapshot().readVersion(name).state == tx.snapshot().readVersion(name).state {
-			return err
-		} else if err := limit.Check(err); err != nil {
+			return conflict
+		} else if err := limit.Check(conflict); err != nil {
 			return err
 		}
 		tx.locks.Unlock(commitLock)
@@ -36,7 +42,20 @@ func (tx *Tx) commitWithRetry(ctx context.Context, changed changes, before *Save
 		if err := tx.acquire(ctx, commitLock); err != nil {
 			return err
 		}
+		if !tx.hasPendingRows(name, rows) { // the failed commit may have removed their files
+			return conflict
+		}
 	}
+}
+
+// hasPendingRows reports whether tx has added this many rows to a table.
+func (tx *Tx) hasPendingRows(name string, rows int64) bool {
+	c := tx.snapshot().changed.Get(name)
+	if c == nil {
+		return false
+	}
+	_, pending := tx.pendingChunks(c)
+	return pending == rows
 }
 
 // commitRecord commits tx byLog.

@@ -152,7 +152,12 @@ func (tx *Tx) Commit(ctx context.Context) error {
 	ctx = tx.ordered(ctx)
 	if tx.logError() == nil && (hasSources || !tx.fitsSegment()) {
 		before := tx.Savepoint()
-		err := tx.commitWithRetry(ctx, changed, before)
+		var err error
+		if hasSources {
+			err = tx.commitRecord(ctx, changed)
+		} else {
+			err = tx.commitWithRetry(ctx, changed, before)
+		}
 		// A record copies the segments that it adopts, whose nodes may be down.
 		lacksNode := errors.Is(err, ErrUnavailable) && !mayHaveCommitted(err) && tx.fitsSegment()
 		if !errors.Is(err, ErrNoMajority) && !lacksNode {
