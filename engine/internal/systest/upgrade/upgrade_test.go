@@ -138,6 +138,8 @@ func (u *upgrade) upgradeAllStopped() {
 	a.run(t, "CREATE TABLE meanwhile (n SMALLINT, u UUID); INSERT INTO meanwhile VALUES (7, NULL)")
 	u.expect("SELECT n FROM meanwhile", "7")
 	b.wantRefusal(t, u.old, "or stop all nodes")
+	a.Stop(t) // a has started alone, and ends by itself if it was the one to ask
+	a.Serve(t, u.current)
 	for _, n := range []*node{b, c} {
 		u.writers.awaitProgress(t)
 		n.Serve(t, u.current)
