@@ -29,6 +29,9 @@ type Input struct {
 	sheet  *sheet   // the source of the text, if the file is a workbook
 	close  func() error
 
+	packed    Source // the file of a stream that is compressed; else nil
+	isParquet bool   // its end has shown that, so its beginning need not be read
+
 	unpacked bool // Unpack has nothing more to do
 }
 
@@ -48,7 +51,7 @@ func Open(path string) (*Input, error) { return OpenFiles(path, Files(path)) }
 // openOne opens a single file.
 func openOne(path string) (*Input, error) {
 	if found := objstore.Found(path); found != nil {
-		return (&Input{name: objstore.Name(path), close: func() error { return nil }}).reading(found[0].Open()), nil
+		return fromObject(path, found[0]), nil
 	}
 	f, name := os.Stdin, "standard input"
 	if path != "-" {
@@ -120,7 +123,7 @@ func (in *Input) reading(file Source) *Input {
 		in.source = section
 		return in
 	}
-	in.size, in.again = section.Size(), true
+	in.packed, in.size, in.again = section, section.Size(), true
 	in.stream = func(ctx context.Context, read *atomic.Int64) (io.ReadCloser, error) {
 		return unpack(name, &counter{r: &interrupted{ctx, io.NewSectionReader(section, 0, section.Size())}, n: read})
 	}

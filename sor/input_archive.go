@@ -102,6 +102,9 @@ func (in *Input) isArchive(ctx context.Context) bool {
 
 // archive returns the format of a single file if it is an archive, and otherwise nil.
 func (in *Input) archive(ctx context.Context) (*fileformat.Format, error) {
+	if in.isParquet {
+		return nil, nil
+	}
 	n := fileformat.StartBytes
 	if fileformat.IsMember(in.name) { // a closer look would cost each file of a directory a request
 		n = magicBytes

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/internal/files/fileset"
 	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/files/prefetch"
 )
 
 // Raw is a file whose bytes are sent elsewhere as they are, compressed or not.
@@ -17,6 +18,8 @@ type Raw struct {
 	file *os.File
 	text Source // set for a regular file
 	own  bool
+
+	scans []*prefetch.Scan // those of the readers of a remote file
 }
 
 // OpenRaw opens the file that Open would open.
@@ -72,13 +75,21 @@ func (r *Raw) look() error {
 // become shorter.
 func (r *Raw) Reader(ctx context.Context) io.Reader {
 	if r.text != nil {
-		return &interrupted{ctx, &sourceReader{source: r.text}}
+		// Some callers read only the beginning.
+		remote := prefetch.NewScan(ctx, []prefetch.Range{{File: r.text, N: r.Size}}, prefetch.Options{MayStop: true})
+		if remote != nil {
+			r.scans = append(r.scans, remote)
+		}
+		return &interrupted{ctx, remote.Follow(&sourceReader{source: r.text}, nil)}
 	}
 	return &interrupted{ctx, interruptible(ctx, r.file)}
 }
 
 // Close closes the file.
 func (r *Raw) Close() error {
+	for _, s := range r.scans {
+		s.Close()
+	}
 	if !r.own {
 		return nil
 	}

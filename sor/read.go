@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/files/prefetch"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/system/budget"
 	"github.com/eau2db/eau2/internal/system/tempfile"
@@ -507,7 +508,9 @@ func (in *Input) explain(err error) error {
 
 // countLines returns the number of line breaks in the first n bytes.
 func countLines(ctx context.Context, s Source, n int64) (int64, error) {
-	c := lineCounter{r: io.LimitReader(&sourceReader{source: s}, n)}
+	remote := prefetch.NewScan(ctx, []prefetch.Range{{File: s, N: n}}, prefetch.Options{})
+	defer remote.Close()
+	c := lineCounter{r: remote.Follow(io.LimitReader(&sourceReader{source: s}, n), nil)}
 	buf := make([]byte, blockBytes)
 	for {
 		if err := ctx.Err(); err != nil {

@@ -7,6 +7,8 @@ import (
 	"io"
 	"math"
 	"sync"
+
+	"github.com/eau2db/eau2/internal/files/prefetch"
 )
 
 // part is a range of whole lines that one worker reads. Parts are claimed in the order of the
@@ -64,6 +66,9 @@ type ranges struct {
 	pos, end int64
 	step     int64
 	cutter   *cutter // nil if the end of a line is the end of a row
+
+	remote *prefetch.Scan // nil for a local file
+	origin int64          // the offset at which its positions begin
 }
 
 func (r *ranges) take(ctx context.Context, lines *lineReader) (part, error) {
@@ -78,6 +83,7 @@ func (r *ranges) take(ctx context.Context, lines *lineReader) (part, error) {
 		hi = lo + r.step
 	}
 	r.pos = hi
+	release := r.remote.Hold(lo-r.origin, hi-r.origin)
 	if r.cutter != nil {
 		var err error
 		if r.pos, err = r.cutter.cut(ctx, r.source, lo, hi); err != nil {
@@ -93,7 +99,7 @@ func (r *ranges) take(ctx context.Context, lines *lineReader) (part, error) {
 	r.mu.Unlock()
 
 	lines.reset(&sourceReader{source: r.source, pos: lo}, lo, hi)
-	p.blocks, p.done = lines, func() {}
+	p.blocks, p.done = lines, release
 	if lo > 0 {
 		if _, err := lines.skipLine(ctx); err != nil {
 			return part{}, err

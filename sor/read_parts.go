@@ -53,7 +53,11 @@ func (rd *reader) runWorkers(ctx context.Context, state *runningTotal, chunk int
 		g.Go(func() error { return rd.receive(gctx, st) })
 	case rd.in.source != nil:
 		r := rd.ranges(state, chunk)
+		defer rd.prefetchRanges(ctx, r).Close()
 		source, workers = r, int(min(int64(workers), r.count()))
+		if r.remote != nil && rd.o.SQL.Hooks.MayStop {
+			source = newFirstAlone(r)
+		}
 	default:
 		const most = 8 // workers are faster than any stream, and each has a part in memory
 		workers = min(workers, most)
@@ -79,6 +83,8 @@ func (rd *reader) runStream(ctx context.Context, st *stream, targetBytes int, la
 			return 0, err
 		}
 	}
+	text, end := rd.prefetchStream(ctx, text)
+	defer end()
 	if rd.layout.Format == CSV {
 		st.cutter = newCutter(rd)
 	}

@@ -81,6 +81,11 @@ func (rd *reader) sampleStream(ctx context.Context, limit int64) error {
 	if rd.in.again && limit >= 0 {
 		defer rd.meter.bytes.Store(0)
 	}
+	if limit < 0 {
+		var end func()
+		text, end = rd.prefetchStream(ctx, text)
+		defer end()
+	}
 	start := rd.layout.Start
 	if _, err := io.CopyN(io.Discard, &interrupted{ctx, text}, start); err != nil && !errors.Is(err, io.EOF) {
 		return err

@@ -157,6 +157,7 @@ func (rd *reader) inferAll(ctx context.Context) error {
 	if rd.layout.OpenRows {
 		source.cutter = newCutter(rd)
 	}
+	remote := rd.prefetchRanges(ctx, source)
 	surveys := make([]*survey, workers)
 	g, gctx := task.WithContext(ctx)
 	for i := range surveys {
@@ -164,6 +165,7 @@ func (rd *reader) inferAll(ctx context.Context) error {
 		g.Work(gctx, func(ctx context.Context) error { return rd.survey(ctx, source, surveys[i]) })
 	}
 	err := g.Wait()
+	remote.Close()
 	if errors.Is(err, errOpenRow) {
 		rd.layout.OpenRows = true
 		rd.sample = &sample{format: rd.format, lines: rd.layout.Lines, text: rd.sample.text, header: rd.layout.Header, evidence: rd.sample.evidence}
@@ -214,5 +216,6 @@ func (rd *reader) survey(ctx context.Context, source parts, s *survey) error {
 		if !errors.Is(err, io.EOF) {
 			return err
 		}
+		p.done()
 	}
 }

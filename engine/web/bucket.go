@@ -68,7 +68,7 @@ var regionName = match.Regexp(`^[\w-]+$`)
 // call wraps a call of the S3 library in retry. It moves to the region that the server names for
 // the bucket.
 func (b *bucket) call(ctx context.Context, try func(context.Context, *minio.Core) error) error {
-	return retry(ctx, func() error {
+	attempt := func() error {
 		var refused atomic.Pointer[http.Header]
 		ctx, c := context.WithValue(ctx, refusedKey{}, &refused), b.client.Load()
 		err := try(ctx, c.Core)
@@ -91,7 +91,8 @@ func (b *bucket) call(ctx context.Context, try func(context.Context, *minio.Core
 		failure := byStatus(e.StatusCode, *cmp.Or(refused.Load(), new(http.Header)), err)
 		failure.code = e.Code
 		return failure
-	})
+	}
+	return retry(ctx, func() error { return throttled(ctx, b.endpoint.Host+"/"+b.name, attempt) })
 }
 
 // refusedKey is the context key under which the header of an error response is stored.

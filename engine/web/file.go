@@ -28,8 +28,17 @@ var (
 	errNoRange = permanentError{errors.New("the answer is not the range that was asked for")}
 )
 
-// span is n bytes from an offset. The zero span stands for the whole file in a request.
+// span is n bytes from an offset. In a request, the zero span stands for the whole file, and an
+// offset of -n for its last bytes.
 type span struct{ at, n int64 }
+
+// header returns s as the value of Range.
+func (s span) header() string {
+	if s.at < 0 {
+		return fmt.Sprintf("bytes=-%d", s.n)
+	}
+	return fmt.Sprintf("bytes=%d-%d", s.at, s.at+s.n-1)
+}
 
 // file is a file on a server. It is read in ranges as long as the server supports them. Otherwise
 // a plain GET makes a copy, which must have all the bytes that were read before. So readers see
@@ -134,7 +143,7 @@ func (f *file) saw(p []byte, at int64) bool {
 	return !f.noRanges
 }
 
-// download returns the copy of the file, and makes it if there is none. It lasts until ctx ends.
+// download returns the copy of the file, and makes it if there is none. It lasts until release.
 func (f *file) download(ctx context.Context) (io.ReaderAt, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -156,9 +165,6 @@ func (f *file) download(ctx context.Context) (io.ReaderAt, error) {
 		f.seen = map[span]uint64{{0, n}: sum}
 		return nil
 	})
-	if err == nil {
-		context.AfterFunc(ctx, f.release)
-	}
 	return f.copy, err
 }
 

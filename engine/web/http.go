@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"slices"
+	"net/url"
 
 	"github.com/eau2db/eau2/internal/files/objstore"
 )
@@ -48,22 +48,26 @@ func refusal(answer *http.Response) error {
 	return byStatus(status, answer.Header, fmt.Errorf("the server answers %d %s", status, http.StatusText(status)))
 }
 
-// List asks for the first bytes, because presigned URLs allow no HEAD.
+// List asks for some bytes, because presigned URLs allow no HEAD.
 func (site) List(ctx context.Context, address objstore.Address, direct bool) ([]objstore.Object, error) {
 	f, client := newFile(ctx, address.String()), followingClient
 	if direct {
 		client = directClient
 	}
-	f.get = func(ctx context.Context, s span, read func(http.Header, io.Reader) error) error {
-		return retry(ctx, func() error { return get(ctx, client, address, s, read) })
+	server := ""
+	if u, err := url.Parse(address.Reveal()); err == nil { // newRequest reports an error
+		server = u.Host
 	}
-	start, err := f.probe(ctx)
+	f.get = func(ctx context.Context, s span, read func(http.Header, io.Reader) error) error {
+		return retry(ctx, func() error {
+			return throttled(ctx, server, func() error { return get(ctx, client, address, s, read) })
+		})
+	}
+	first, err := f.probe(ctx, wasRecent(address))
 	if err != nil {
 		return nil, err
 	}
-	o := f.object(address.Path())
-	o.Start = start
-	return []objstore.Object{o}, nil
+	return []objstore.Object{f.objectWith(address.Path(), first)}, nil
 }
 
 // get sends one GET, and passes a response with content to read. Only a partial one has a
@@ -75,7 +79,7 @@ func get(ctx context.Context, client *http.Client, address objstore.Address, s s
 	}
 	request.Header.Set("Accept-Encoding", "identity")
 	if s.n > 0 {
-		request.Header.Set("Range", fmt.Sprintf("bytes=%d-%d", s.at, s.at+s.n-1))
+		request.Header.Set("Range", s.header())
 	}
 	answer, err := client.Do(request)
 	if err != nil {
@@ -95,49 +99,6 @@ func get(ctx context.Context, client *http.Client, address objstore.Address, s s
 		return refusal(answer)
 	}
 	return read(answer.Header, answer.Body)
-}
-
-// probe finds the size and version of a file, and returns its first bytes. If the server has no
-// ranges, it makes a copy instead.
-func (f *file) probe(ctx context.Context) (start []byte, err error) {
-	whole := func(h http.Header, body io.Reader) (err error) {
-		var sum uint64
-		if f.copy, f.size, sum, err = f.spool(h, body); err == nil {
-			f.noRanges, f.version, f.seen[span{0, f.size}] = true, fmt.Sprint(sum), sum
-		}
-		return err
-	}
-	want := span{0, sniffBytes}
-	if objstore.IsColumnar(f.name) {
-		want.n = 1
-	}
-	err = f.get(ctx, want, func(h http.Header, body io.Reader) error {
-		got, size, partial := contentRange(h)
-		switch {
-		case !partial || got.n == size:
-			return whole(h, body)
-		case got != want:
-			return errNoRange
-		}
-		b := make([]byte, got.n)
-		if _, err := io.ReadFull(body, b); err != nil {
-			return err
-		}
-		encoded := func(encoding string) bool { return len(b) == 1 || isEncoded(f.name, encoding, b) }
-		if slices.ContainsFunc(encodings(h), encoded) || b[0] == '<' && len(b) == 1 {
-			return errNoRange
-		}
-		if isHTMLPage(h, b) {
-			return errPage
-		}
-		start, f.size, f.version, f.encoding = b, size, versionOf(h), h.Get("Content-Encoding")
-		f.saw(b, 0)
-		return nil
-	})
-	if refusesRange(err) {
-		err = f.get(ctx, span{}, whole)
-	}
-	return start, err
 }
 
 // HasFiles reports whether the server has something at the URL of the directory, such as an index.

@@ -43,7 +43,11 @@ func (buckets) List(ctx context.Context, address objstore.Address, _ bool) ([]ob
 		}
 		return objects, err
 	}
-	objects, err := b.stat(ctx, key)
+	look := b.probe
+	if wasRecent(address) {
+		look = b.stat
+	}
+	objects, err := look(ctx, key)
 	if statusOf(err) == http.StatusNotFound { // the key may be a directory
 		if objects, err := b.list(ctx, key+"/", key); len(objects) > 0 || errors.Is(err, errNoData) || errors.Is(err, errTooMany) {
 			return objects, err
@@ -69,6 +73,23 @@ func (buckets) Objects(ctx context.Context, files []objstore.Immutable) (objects
 	return objects, nil
 }
 
+// probe is stat with a request that also gets the first bytes that a reader needs.
+func (b *bucket) probe(ctx context.Context, key string) (_ []objstore.Object, err error) {
+	f, want := b.file(ctx, key, 0, ""), firstSpan(key)
+	var first fetched
+	err = f.get(ctx, want, func(h http.Header, body io.Reader) (err error) {
+		first, err = f.readFirst(h, body, want)
+		return err
+	})
+	if refusesRange(err) { // an empty file has no ranges
+		return b.stat(ctx, key)
+	} else if err != nil {
+		return nil, err
+	}
+	return []objstore.Object{b.objectOf(f, first)}, nil
+}
+
+// stat returns the file with a key.
 func (b *bucket) stat(ctx context.Context, key string) (objects []objstore.Object, err error) {
 	err = b.call(ctx, func(ctx context.Context, c *minio.Core) error {
 		info, err := c.StatObject(ctx, b.name, key, minio.StatObjectOptions{})
@@ -122,6 +143,18 @@ func (b *bucket) list(ctx context.Context, prefix, name string) (objects []objst
 
 // object returns a file of the bucket. Without an ETag, that of the first response counts.
 func (b *bucket) object(ctx context.Context, key string, size int64, etag string) objstore.Object {
+	return b.objectOf(b.file(ctx, key, size, etag), fetched{})
+}
+
+func (b *bucket) objectOf(f *file, first fetched) objstore.Object {
+	o := f.objectWith("s3://"+b.name+"/"+f.name, first)
+	if o.Version != "" {
+		o.Version += b.vended // an open file keeps its keys, which expire
+	}
+	return o
+}
+
+func (b *bucket) file(ctx context.Context, key string, size int64, etag string) *file {
 	f := newFile(ctx, key)
 	f.size, f.version = size, etag
 	var firstResponse sync.Once
@@ -130,7 +163,7 @@ func (b *bucket) object(ctx context.Context, key string, size int64, etag string
 			var o minio.GetObjectOptions
 			o.Set("Accept-Encoding", "identity")
 			if s.n > 0 {
-				o.Set("Range", fmt.Sprintf("bytes=%d-%d", s.at, s.at+s.n-1))
+				o.Set("Range", s.header())
 			}
 			body, info, h, err := c.GetObject(ctx, b.name, key, o)
 			if err != nil {
@@ -150,11 +183,7 @@ func (b *bucket) object(ctx context.Context, key string, size int64, etag string
 			return read(h, body)
 		})
 	}
-	o := f.object("s3://" + b.name + "/" + key)
-	if o.Version != "" {
-		o.Version += b.vended // an open file keeps its keys, which expire
-	}
-	return o
+	return f
 }
 
 // HasFiles ignores markers such as _SUCCESS.

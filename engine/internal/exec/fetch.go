@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/files/prefetch"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/contract"
 )
@@ -161,8 +162,12 @@ func (f *fetchSink) fetch(ids []int64, memory *Memory) ([][]column.Value, error)
 		cursors[i] = newCursor(ctx, f.scan.Table.(contract.CursorTable), int64(len(ids)))
 		defer cursors[i].Close()
 	}
+	remote := f.prefetch(parts, memory)
+	defer remote.Close()
 	return values, task.ForEach(ctx, len(cursors), len(values)*len(parts), func(_ context.Context, w, job int) error {
 		c, k, p := cursors[w], job/len(parts), parts[job%len(parts)]
+		remote.Begin(job)
+		defer remote.End(job)
 		taken, fits := memory.reserveChunk(unpackedSize(f.scan, p.chunk, f.scan.Cols[f.late[k]]), len(cursors), 1)
 		defer memory.Shrink(taken)
 		if !fits {
@@ -174,6 +179,18 @@ func (f *fetchSink) fetch(ids []int64, memory *Memory) ([][]column.Value, error)
 		}
 		return storeValues(values[k], p.at, a, memory)
 	})
+}
+
+// prefetch returns a plan with a step for each column and part, or nil if the table is not remote.
+func (f *fetchSink) prefetch(parts []*fetchPart, memory *Memory) *prefetch.Plan {
+	t := remoteTable(f.scan.Table)
+	if t == nil {
+		return nil
+	}
+	return prefetch.NewPlan(f.q.ctx, len(f.late)*len(parts), func(job int) []prefetch.Range {
+		k, p := job/len(parts), parts[job%len(parts)]
+		return appendRanges(nil, t, f.scan, p.chunk, f.late[k:k+1], int(p.rows[len(p.rows)-1])+1)
+	}, prefetchOptions(memory))
 }
 
 // fetchRanges fetches column i from a chunk that does not fit in memory.

@@ -27,10 +27,11 @@ type Memory struct {
 
 	// headroom is above 0 for an operator that can spill. It must then leave 1/headroom of its own
 	// bytes free for the operators around it.
-	headroom int64
-	buffered atomic.Int64 // the bytes of used that wait for the readers of Streams
-	staged   atomic.Int64 // root budget only; see Staged
-	high     atomic.Int64 // root budget only: the most that was used since collectGarbage last acted
+	headroom   int64
+	buffered   atomic.Int64 // the bytes of used that wait for the readers of Streams
+	prefetched atomic.Int64 // the bytes of used that scans have fetched ahead
+	staged     atomic.Int64 // root budget only; see Staged
+	high       atomic.Int64 // root budget only: the most that was used since collectGarbage last acted
 }
 
 // NewMemory returns a budget of limit bytes.

@@ -38,8 +38,12 @@ func (q *query) pipeline(src source, s sink) (err error) {
 	counted, large := q.losses != nil, q.newLargeRows(len(workers))
 	var next atomic.Int64
 	var all sync.WaitGroup
+	awaitFirst, firstDone := newStartGate(src)
 	for w := range workers {
 		work := func() error {
+			if w > 0 && !awaitFirst(ctx) {
+				return nil
+			}
 			own, lost, admit := &workers[w].ctx, &workers[w].losses, large.worker(w)
 			defer admit.end()
 			own.Begin(ctx, q.job)
@@ -61,6 +65,7 @@ func (q *query) pipeline(src source, s sink) (err error) {
 				} else if err != nil {
 					return err
 				}
+				firstDone()
 			}
 			return nil
 		}

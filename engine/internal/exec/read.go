@@ -38,7 +38,7 @@ type readChunk struct {
 func (q *query) read(n *plan.Read, cond plan.Expr, s sink) error {
 	workers, taken := q.reserveReaders(n, q.threads)
 	defer q.opt.Memory.Shrink(taken)
-	ctx, cancel := context.WithCancel(context.WithValue(q.ctx, readersKey{}, workers))
+	ctx, cancel := context.WithCancel(context.WithValue(q.ctx, readersKey{}, readers{workers, mayStop(s)}))
 	r := &reading{done: make([]chan struct{}, workers), chunks: map[int]chan readChunk{}, ended: make(chan struct{})}
 	lends := lendingTo(s) == lendAll || lendToTopK(s)
 	stream := n.File.Stream

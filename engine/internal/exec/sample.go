@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/files/prefetch"
 	"github.com/eau2db/eau2/internal/tables/contract"
 )
 
@@ -83,6 +84,9 @@ func CountSample(ctx context.Context, s *plan.Scan, own []int) (rows, passed int
 		var window []int32 // the rows to unpack, unless the whole chunk is read
 		if cursor != nil && !small && size > 0 && slices.ContainsFunc(cols, func(col int) bool { return !packed.Cached(chunk, col) }) {
 			window, lo = vector.Range(lo, lo+size), 0
+		}
+		if t := remoteTable(s.Table); t != nil && chunk != loaded {
+			prefetch.Fetch(appendRanges(nil, t, s, chunk, read, all))
 		}
 		for k := 0; k < len(read) && (chunk != loaded || window != nil); k++ {
 			i := read[k]

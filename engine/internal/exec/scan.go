@@ -45,6 +45,9 @@ type scan struct {
 	lends    lending
 	query    uint64 // see contract.HintedCursor
 
+	remote  *remoteScan // nil unless some chunks are remote
+	mayStop bool        // the first morsels may be all that is needed
+
 	aggregated []int // the columns of the table that are read for an aggregate, not for the filter
 
 	mu      sync.Mutex // guards the fields below
@@ -119,6 +122,9 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 			src.lends = lendAll
 		}
 	}
+	src.mayStop = mayStop(s) || src.pruner != nil
+	src.remote = newRemoteScan(q.ctx, src, src.mayStop)
+	defer src.remote.close()
 	return q.run(n, src, s)
 }
 
@@ -232,6 +238,9 @@ func (s *scan) morsels() int { return len(s.parts) }
 
 func (s *scan) mostWorkers() int { return len(s.workers) }
 
+// startsAlone implements cautiousSource. Each worker would fetch the bytes of a morsel.
+func (s *scan) startsAlone() bool { return s.remote != nil && s.mayStop }
+
 // numbered returns true, because the parts may be read in another order than that of their rows.
 func (s *scan) numbered() bool { return true }
 
@@ -245,9 +254,11 @@ func (s *scan) read(ctx context.Context, w, m int, push func(*vector.Batch) erro
 		defer s.endStaged(p.staged)
 		sharers = min(s.sharers, chunkWorkers)
 	}
+	defer s.remote.end(m)
 	if !s.claims.claim(p.chunk) || s.pruner.canSkip(p) {
 		return nil
 	}
+	s.remote.begin(m)
 	s.prepare(sw, push)
 	if p.searched {
 		if done, err := s.readSearched(ctx, sw, p); done {

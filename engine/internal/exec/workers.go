@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"sync"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
@@ -133,14 +134,49 @@ func (q *query) reserveReaders(n plan.Node, most int) (workers int, taken int64)
 // limitedSource is a source that has buffers for only some workers.
 type limitedSource interface{ mostWorkers() int }
 
+// cautiousSource is a source whose morsels may cost much, although the first may be all that is needed.
+type cautiousSource interface {
+	// startsAlone reports whether the other workers should wait until one has read the first morsel.
+	startsAlone() bool
+}
+
+// newStartGate returns a function with which the other workers wait for the first, and one that it
+// calls after each morsel. wait returns false if ctx has ended.
+func newStartGate(src source) (wait func(context.Context) bool, done func()) {
+	if cautious, ok := plainSource(src).(cautiousSource); !ok || !cautious.startsAlone() {
+		return func(context.Context) bool { return true }, func() {}
+	}
+	gate := make(chan struct{})
+	return func(ctx context.Context) bool {
+		select {
+		case <-gate:
+			return true
+		case <-ctx.Done():
+			return false
+		}
+	}, sync.OnceFunc(func() { close(gate) })
+}
+
 type readersKey struct{}
+
+// readers is what the Stream of a plan.Streamer knows of its query.
+type readers struct {
+	workers int
+	mayStop bool
+}
+
+// MayStop reports whether ctx is that of a Stream of which only the first rows may be needed.
+func MayStop(ctx context.Context) bool {
+	r, _ := ctx.Value(readersKey{}).(readers)
+	return r.mayStop
+}
 
 // Readers returns how many goroutines of a plan.Streamer may read at the same time, if ctx is that
 // of its Stream. The query has reserved contract.BufferedTable.WorkerBytes for each. For any other
 // context it returns otherwise.
 func Readers(ctx context.Context, otherwise int) int {
-	if n, ok := ctx.Value(readersKey{}).(int); ok {
-		return n
+	if r, ok := ctx.Value(readersKey{}).(readers); ok {
+		return r.workers
 	}
 	return otherwise
 }

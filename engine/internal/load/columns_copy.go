@@ -21,6 +21,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/files/fileset"
+	"github.com/eau2db/eau2/internal/files/prefetch"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/system/budget"
@@ -155,8 +156,13 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		progress(exec.Progress{Statement: "LOAD", Bytes: int64(done * float64(report.Bytes)), Total: report.Bytes, Rows: rows, Elapsed: time.Since(start)})
 	}
 	c.nulls, c.changes = make([]nullCell, r.Chunks()), make([]readoptions.Findings, r.Chunks())
+	if input.IsRemote(in) {
+		c.remote = prefetch.NewPlan(ctx, r.Chunks(), c.rangesOf, prefetch.Options{Memory: memory})
+	}
 	var lost loss.Tally
-	if err := c.runWorkers(loss.With(ctx, &lost), l.Runner.ThreadsFor(ctx), memory); err != nil {
+	err = c.runWorkers(loss.With(ctx, &lost), l.Runner.ThreadsFor(ctx), memory)
+	c.remote.Close()
+	if err != nil {
 		return fail(err)
 	}
 	c.reportNull()
@@ -194,6 +200,7 @@ type columnCopy struct {
 	nulls     []nullCell                 // one for each chunk
 	changes   []readoptions.Findings     // those of the conformer, for each chunk
 	w         *cluster.Writer
+	remote    *prefetch.Plan // nil for local files
 	progress  func(rows int64)
 	next      atomic.Int64
 	rows      atomic.Int64
@@ -206,6 +213,14 @@ type columnCopy struct {
 	report    *sor.Report
 	accounted int64 // rows of the file
 	written   int   // chunks of the table
+}
+
+// rangesOf returns the bytes that are read for a chunk.
+func (c *columnCopy) rangesOf(chunk int) (ranges []prefetch.Range) {
+	for _, col := range c.cols {
+		ranges = c.r.AppendRanges(ranges, chunk, col, c.r.ChunkRows(chunk))
+	}
+	return ranges
 }
 
 // runWorkers copies all chunks, with up to as many workers as there are threads.
@@ -267,6 +282,7 @@ func (c *columnCopy) run(ctx context.Context) error {
 	for chunk := int(c.next.Add(1) - 1); chunk < c.r.Chunks(); chunk = int(c.next.Add(1) - 1) {
 		arrays := make([]*column.Array, len(builders))
 		var found castChunk
+		c.remote.Begin(chunk)
 		for i, b := range builders {
 			err := ctx.Err()
 			if err != nil {
@@ -281,6 +297,7 @@ func (c *columnCopy) run(ctx context.Context) error {
 				return err
 			}
 		}
+		c.remote.End(chunk)
 		seq, dropped, err := c.number(ctx, chunk, &found)
 		if err == nil && seq >= 0 {
 			c.nulls[chunk] = c.findNull(arrays, dropped)

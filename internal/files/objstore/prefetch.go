@@ -4,27 +4,18 @@ import (
 	"context"
 	"sync/atomic"
 
-	"golang.org/x/sync/semaphore"
-
+	"github.com/eau2db/eau2/internal/files/prefetch"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
-// Prefetch begins with initialRequests at a time, and each response allows one more, up to
-// maxRequests. A burst of new connections would overflow the backlog of a small server.
-const initialRequests, maxRequests = 6, 32
-
-// footerBytes is how much of the end of a columnar file its reader asks for first.
-const footerBytes = 64 << 10
-
 // Prefetch fetches in parallel what it takes to open files that were found: all of a small file,
-// and both ends of a large one. It ignores local paths. An error recurs when the file is read.
+// the footer of a Parquet file, and both ends of any other. It ignores local paths. An error recurs
+// when the file is read.
 func Prefetch(paths []string) {
 	var failed atomic.Bool
-	inParallel(paths, func(ctx context.Context, o Object) {
-		for _, part := range ends(o) {
-			if !failed.Load() && fetchPart(ctx, o, part[0], part[1]) != nil {
-				failed.Store(true)
-			}
+	inParallel(partsOf(paths, ends), func(p part) {
+		if !failed.Load() && p.fetch() != nil {
+			failed.Store(true)
 		}
 	})
 }
@@ -54,57 +45,67 @@ func (w *Window) Move(paths []string) {
 		room -= found[0].Size
 		w.held = append(w.held, found[0])
 	}
-	inParallel(paths[:len(w.held)], func(ctx context.Context, o Object) {
-		_ = fetchPart(ctx, o, 0, o.Size) // the error recurs when the file is read
+	whole := func(o Object) [][2]int64 { return [][2]int64{{0, o.Size}} }
+	inParallel(partsOf(paths[:len(w.held)], whole), func(p part) {
+		_ = p.fetch() // the error recurs when the file is read
 	})
 }
 
-// fetchPart puts n bytes of a file into its cache, if that lacks them and has room.
-func fetchPart(ctx context.Context, o Object, at, n int64) error {
-	if n == 0 || o.cache.get(o.key, make([]byte, 1), at) || !o.cache.hasRoom(n) {
-		return nil
+// part is n bytes of a file, and the context for reading them.
+type part struct {
+	ctx    context.Context
+	object *Object
+	at, n  int64
+}
+
+// partsOf returns those of files that were found, up to the first local one. of returns the offsets
+// and lengths for a file.
+func partsOf(paths []string, of func(Object) [][2]int64) (parts []part) {
+	for _, path := range paths {
+		found, ctx := lookUp(path)
+		if found == nil || found[0].cache == nil {
+			break
+		}
+		for _, p := range of(found[0]) {
+			if o := &found[0]; p[1] > 0 && !o.cache.has(o.key, p[0], p[1]) {
+				parts = append(parts, part{ctx, o, p[0], p[1]})
+			}
+		}
 	}
-	r := reader{Object: o}
-	b, err := r.fetch(ctx, o.cache, at, n)
-	if err == nil {
-		o.cache.put(o.key, at, b)
+	return parts
+}
+
+// fetch puts the bytes into the cache of their file, if that has room.
+func (p part) fetch() (err error) {
+	if c := p.object.cache; c.hasRoom(p.n) {
+		_, err = c.fetchExtent(p.ctx, p.object, p.at, p.n)
 	}
 	return err
 }
 
-// inParallel calls fetch for files that were found, up to the first local one, and waits.
-func inParallel(paths []string, fetch func(context.Context, Object)) {
-	var g task.Group
-	var spare atomic.Int64
-	spare.Store(maxRequests - initialRequests)
-	slots := semaphore.NewWeighted(maxRequests)
-	slots.TryAcquire(spare.Load())
-	for _, path := range paths {
-		found, ctx := lookUp(path)
-		if found == nil || found[0].cache == nil || slots.Acquire(ctx, 1) != nil {
-			break
-		}
-		g.Go(func() error {
-			defer slots.Release(1)
-			fetch(ctx, found[0])
-			if spare.Add(-1) >= 0 {
-				slots.Release(1)
-			}
-			return nil
-		})
-	}
-	_ = g.Wait()
+// inParallel calls fetch for each part, and waits.
+func inParallel(parts []part, fetch func(part)) {
+	_ = task.ForEach(context.Background(), prefetch.MaxRequests, len(parts), func(_ context.Context, _, i int) error {
+		fetch(parts[i])
+		return nil
+	})
 }
+
+const (
+	// textEnds is the bytes at both ends of a text that show its layout, and its row of totals.
+	textEnds = 64 << 10
+	// The footer of a Parquet file is expected in its last 1/footerDivisor, within these bytes.
+	footerDivisor, minFooter, MaxFooter = 64, 16 << 10, 128 << 10
+)
 
 // ends returns the offsets and lengths of the parts that are read when a file is opened.
 func ends(o Object) [][2]int64 {
 	switch {
-	case o.Size == 0:
-		return nil
 	case o.Size <= smallFile:
 		return [][2]int64{{0, o.Size}}
-	case IsColumnar(o.Address):
-		return [][2]int64{{0, minFetch}, {o.Size - footerBytes, footerBytes}}
+	case IsParquet(o.Address):
+		n := min(max(o.Size/footerDivisor, minFooter), MaxFooter)
+		return [][2]int64{{o.Size - n, n}}
 	}
-	return [][2]int64{{0, minFetch}, {o.Size - 1, 1}} // whether the last line has a line break
+	return [][2]int64{{0, textEnds}, {o.Size - textEnds, textEnds}}
 }

@@ -27,7 +27,7 @@ func TestAWindowHoldsOnlyTheFilesThatFit(t *testing.T) {
 	for from := 0; from < len(paths); from += 4 {
 		w.Move(paths[from:])
 		c := objects[0].cache
-		if c.memory != 3*size || c.file != nil || !c.get(objects[from+3].key, make([]byte, 1), size-1) {
+		if c.memory != 3*size || c.file != nil || !c.has(objects[from+3].key, size-1, 1) {
 			t.Errorf("from file %d on: %d files, %d bytes in memory", from, len(c.extents), c.memory)
 		}
 	}

@@ -31,7 +31,8 @@ type Object struct {
 	Version string // "" if changes cannot be seen
 	ETag    string // the version as the server names it, or ""
 	OnDisk  string // the path of a Local file that is a plain one, or ""
-	Start   []byte // the first bytes, if List has fetched them
+	// Start and End are the first and the last bytes, if List has fetched them.
+	Start, End []byte
 	// Read fills p from an offset. It fails if the bytes are not of the same content as earlier ones.
 	Read func(ctx context.Context, p []byte, offset int64) error
 	// Release frees what Read has on disk. Read still works afterwards.
@@ -93,7 +94,8 @@ func useCache(ctx context.Context, objects []Object) {
 		}
 		o.key = o.Address + "\n" + o.Version
 		c.put(o.key, 0, o.Start)
-		o.cache, o.Start = c, nil
+		c.put(o.key, o.Size-int64(len(o.End)), o.End)
+		o.cache, o.Start, o.End = c, nil, nil
 	}
 }
 

@@ -95,6 +95,8 @@ type Hooks struct {
 	// Header gets the names of a file that fills columns by position, unless they are those of the
 	// columns. An error ends the read before its first row.
 	Header func(names, columns []string) error
+	// MayStop says that the query that takes the chunks may need only the first ones.
+	MayStop bool
 	// Rejects gets the rejected rows.
 	Rejects *Rejects
 	// Dealer and Hand are the two sides of a read by several processes.

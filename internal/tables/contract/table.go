@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/files/prefetch"
 	"github.com/eau2db/eau2/internal/tables/access"
 	"github.com/eau2db/eau2/internal/tables/summary"
 	"github.com/eau2db/eau2/internal/types/shapes"
@@ -107,6 +108,16 @@ type BufferedTable interface {
 	// WorkerBytes returns about the most memory that one worker takes to read some columns, with
 	// the arrays that it returns. budget is that of the statement, and is above 0. It must be quick.
 	WorkerBytes(cols []int, budget int64) int64
+}
+
+// RemoteTable is a Table whose chunks may lie in remote files. Its scans fetch their bytes ahead.
+type RemoteTable interface {
+	CursorTable
+	// IsRemote reports whether they do.
+	IsRemote() bool
+	// AppendRanges appends about the bytes that it takes to read the first rows of a column of a
+	// chunk that is not Cached.
+	AppendRanges(dst []prefetch.Range, chunk, col, rows int) []prefetch.Range
 }
 
 // HintedCursor is a cursor that reads faster if it knows more of its scan. Hints come before the

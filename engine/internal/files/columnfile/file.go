@@ -30,6 +30,7 @@ type File struct {
 	EvictUnused func(since time.Time) bool
 
 	name        string
+	isRemote    bool
 	typed       bool     // see contract.Traits
 	declared    sync.Map // the sqltype.Declaration of each column, once it is asked for
 	sizes       sync.Map // the buffers.Size of each column, likewise
@@ -49,6 +50,7 @@ var (
 	_ contract.LeafTable     = (*File)(nil)
 	_ contract.CursorTable   = (*File)(nil)
 	_ contract.BufferedTable = (*File)(nil)
+	_ contract.RemoteTable   = (*File)(nil)
 	_ contract.HintedCursor  = (*fileCursor)(nil)
 )
 
@@ -88,6 +90,7 @@ func Open(ctx context.Context, from input.Files, memory *exec.Memory) (*File, er
 	if f.Reader, _, err = from.Reader(ctx, in, "", memory); err != nil {
 		return nil, errors.Join(fileset.Wrap("read", f.name, err), in.Close())
 	}
+	f.isRemote = input.IsRemote(in)
 	for c := range f.Chunks() {
 		f.rows += int64(f.ChunkRows(c))
 	}
@@ -135,6 +138,9 @@ func (f *File) WorkerBytes(cols []int, _ int64) int64 {
 	}
 	return f.limits.WorkerBytes(all)
 }
+
+// IsRemote implements contract.RemoteTable.
+func (f *File) IsRemote() bool { return f.isRemote }
 
 // Rows returns the number of rows.
 func (f *File) Rows() int64 { return f.rows }

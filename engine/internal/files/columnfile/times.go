@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/files/parquet"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/files/prefetch"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/contract"
 )
@@ -89,6 +90,16 @@ func (f *File) timeStats(ctx context.Context, col, workers int) []column.Stats {
 	}
 	stats := make([]column.Stats, f.Chunks())
 	var next atomic.Int64
+	var remote *prefetch.Plan
+	if f.isRemote {
+		remote = prefetch.NewPlan(ctx, len(stats), func(chunk int) []prefetch.Range {
+			if f.ChunkStats(chunk, col).Times != nil || f.Cached(chunk, f.width+col) {
+				return nil
+			}
+			return f.AppendRanges(nil, chunk, col, f.ChunkRows(chunk))
+		}, prefetch.Options{Memory: f.memory})
+		defer remote.Close()
+	}
 	g, ctx := task.WithContext(ctx)
 	workers = f.limits.Workers(exec.Caps{}.LimitThreads(workers), f.ColumnSize(col))
 	for range min(workers, len(stats)) {
@@ -99,7 +110,9 @@ func (f *File) timeStats(ctx context.Context, col, workers int) []column.Stats {
 				if stats[chunk] = f.ChunkStats(chunk, col); stats[chunk].Times != nil {
 					continue
 				}
+				remote.Begin(chunk)
 				a, err := cursor.Read(ctx, chunk, f.width+col, nil)
+				remote.End(chunk)
 				if err != nil {
 					return err
 				}

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/engine/internal/files/parquet"
 	"github.com/eau2db/eau2/internal/files/fileformat"
+	"github.com/eau2db/eau2/internal/files/prefetch"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/system/task"
@@ -38,6 +39,8 @@ type Reader interface {
 	ChunkStats(chunk, col int) column.Stats
 	// ColumnSize returns the memory for reading a column of any chunk.
 	ColumnSize(col int) buffers.Size
+	// AppendRanges appends about the bytes that it takes to read the first rows of a column of a chunk.
+	AppendRanges(dst []prefetch.Range, chunk, col, rows int) []prefetch.Range
 	// ReadColumn appends a column of a chunk to b.
 	ReadColumn(ctx context.Context, chunk, col int, b *column.Builder) error
 	// Decode returns a column of a chunk, or perhaps only some rows of it, in the memory of d. Times

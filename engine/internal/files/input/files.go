@@ -89,7 +89,7 @@ func (in Files) Reader(
 	if err := CheckColumnOptions(o); err != nil {
 		return nil, 0, err
 	}
-	in.Limits.Remote = slices.ContainsFunc(open.Files(), isRemote)
+	in.Limits.Remote = IsRemote(open)
 	if in.Table == nil {
 		return format.Open(ctx, open,
 			format.OpenOptions{FileColumn: o.FileColumn, Partitions: in.Partitions, LikeFirst: o.SQL.UnionByName == readoptions.No, Temp: temp,
@@ -104,7 +104,10 @@ func (in Files) Reader(
 	return in.Table.Reader(ctx, open, o.FileColumn, memory, in.Limits)
 }
 
-func isRemote(file *sor.Input) bool { return objstore.Is(file.Name()) }
+// IsRemote reports whether some files of an input have URLs.
+func IsRemote(in *sor.Input) bool {
+	return slices.ContainsFunc(in.Files(), func(file *sor.Input) bool { return objstore.Is(file.Name()) })
+}
 
 // ErrSliceOfColumns refuses a range of bytes of a columnar file.
 var ErrSliceOfColumns = errors.New("only text can be loaded in part, with from and len")

@@ -11,8 +11,8 @@ import (
 func (f *File) ReadColumn(ctx context.Context, chunk, col int, b *column.Builder) error {
 	d := NewDecoder()
 	defer d.Close()
-	if n := f.columns[col]; n.isNested() {
-		a, err := f.decodeNested(ctx, d, chunk, n, nil)
+	if f.columns[col].isNested() {
+		a, err := f.decodeNested(ctx, d, chunk, col, nil)
 		if err != nil {
 			return err
 		}

@@ -102,7 +102,7 @@ func (d *Decoder) Forget() {
 // Times are numbers, unless these are wrong.
 func (f *File) Decode(ctx context.Context, d *Decoder, chunk, col int, rows []int32) (a *column.Array, err error) {
 	if n := f.columns[col]; n.isNested() {
-		return f.decodeNested(ctx, d, chunk, n, rows)
+		return f.decodeNested(ctx, d, chunk, col, rows)
 	} else if n.isIntervalPart() && d.Intervals != nil && rows == nil {
 		return f.decodeIntervalPart(ctx, d, chunk, col)
 	} else if n.take == magnitude {
@@ -125,9 +125,11 @@ func (f *File) Decode(ctx context.Context, d *Decoder, chunk, col int, rows []in
 }
 
 // decodeNested is Decode for a nested column or leaf.
-func (f *File) decodeNested(ctx context.Context, d *Decoder, chunk int, n *node, rows []int32) (a *column.Array, err error) {
+func (f *File) decodeNested(ctx context.Context, d *Decoder, chunk, col int, rows []int32) (a *column.Array, err error) {
+	f.fetch(chunk, col, nil)
 	d.borrow()
 	defer d.giveBack()
+	n := f.columns[col]
 	p := n.part()
 	if n.take == listed {
 		p = n.access.part(n)
@@ -160,6 +162,7 @@ func (d *Decoder) begin(to place, n *node) {
 
 // read collects rows in d, and calls finish.
 func (f *File) read(ctx context.Context, d *Decoder, chunk, col int, rows []int32, numbers times.Unit, finish func()) error {
+	f.fetch(chunk, col, rows)
 	d.borrow()
 	defer d.giveBack()
 	for d.guesses = rows != nil; ; d.guesses = false {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/files/buffers"
+	"github.com/eau2db/eau2/internal/files/prefetch"
 	"github.com/eau2db/eau2/internal/types/shapes"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
@@ -16,6 +17,7 @@ import (
 // File is an open file. Any number of goroutines may use it.
 type File struct {
 	r        io.ReaderAt
+	isRemote bool
 	root     element
 	columns  []*node // the nodes of fields, and then those of parts
 	fields   []column.Field
@@ -90,7 +92,7 @@ func openFooter(r io.ReaderAt, size int64) (*File, error) {
 		return nil, errEncrypted
 	}
 	f := &File{r: r, groups: meta.groups, quirks: meta.quirks, orders: meta.orders, types: meta.types,
-		declared: meta.declared, arrow: meta.arrow, shared: map[int64]*sharedPage{}}
+		declared: meta.declared, arrow: meta.arrow, shared: map[int64]*sharedPage{}, isRemote: prefetch.IsRemote(r)}
 	if f.columns, err = tree(meta.schema); err != nil {
 		return nil, err
 	}

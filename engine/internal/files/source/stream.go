@@ -100,7 +100,7 @@ func (s *stream) StreamWith(
 	o := s.readOptions(ctx, leaves.read)
 	o.Use.Shapeless, o.SQL.Hooks.NewRowFilter = leaves.shapeless, s.newRowFilters(scan, leaves, f)
 	o.ChunkRows, o.Use.Borrows = streamRows, true
-	o.Threads = exec.Readers(ctx, o.Threads)
+	o.Threads, o.SQL.Hooks.MayStop = exec.Readers(ctx, o.Threads), exec.MayStop(ctx)
 	if s.maxRows > 0 {
 		o.Threads = 1 // one thread shows the query all rows before the limit is reached
 	}

@@ -1,0 +1,110 @@
+package web
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+)
+
+const (
+	// A server gets initialRequests at a time, and one more for each response, up to maxRequests.
+	initialRequests, maxRequests = 32, 256
+	// rememberTime is how long the limit of an idle server is kept.
+	rememberTime = time.Minute
+)
+
+// throttle limits the requests that the process has in flight to one server or bucket. If that says
+// that it is busy, the limit is halved, and then grows by only one in each round trip (additive
+// increase, multiplicative decrease, as in TCP).
+type throttle struct {
+	limit    float64
+	wasBusy  bool
+	halvings int // a request from before the last one does not halve the limit again
+	running  int
+	waiting  []chan struct{} // oldest first; each is closed when its request counts as running
+	used     time.Time
+}
+
+var throttles = struct {
+	sync.Mutex // guards the throttles, too
+	byServer   map[string]*throttle
+}{byServer: map[string]*throttle{}}
+
+// throttled calls try, which sends one request, as soon as the limit of a server allows that.
+func throttled(ctx context.Context, server string, try func() error) (err error) {
+	t, turn := enqueue(server)
+	select {
+	case <-turn:
+	case <-ctx.Done():
+		if t.leaveQueue(turn) {
+			return context.Cause(ctx)
+		}
+	}
+	throttles.Lock()
+	halvings := t.halvings
+	throttles.Unlock()
+	defer func() { t.finish(halvings, err) }()
+	return try()
+}
+
+// enqueue returns the throttle of a server, and a channel that is closed when a request may be sent.
+func enqueue(server string) (*throttle, chan struct{}) {
+	throttles.Lock()
+	defer throttles.Unlock()
+	t := throttles.byServer[server]
+	if t == nil || t.isStale() {
+		maps.DeleteFunc(throttles.byServer, func(_ string, t *throttle) bool { return t.isStale() })
+		t = &throttle{limit: initialRequests}
+		throttles.byServer[server] = t
+	}
+	turn := make(chan struct{})
+	t.waiting = append(t.waiting, turn)
+	t.admit()
+	return t, turn
+}
+
+func (t *throttle) isStale() bool { return t.running == 0 && time.Since(t.used) > rememberTime }
+
+// admit lets the oldest requests run, as far as the limit allows.
+func (t *throttle) admit() {
+	for len(t.waiting) > 0 && t.running < int(t.limit) {
+		close(t.waiting[0])
+		t.waiting, t.running = t.waiting[1:], t.running+1
+	}
+}
+
+// leaveQueue returns false if the request counts as running already.
+func (t *throttle) leaveQueue(turn chan struct{}) bool {
+	throttles.Lock()
+	defer throttles.Unlock()
+	i := slices.Index(t.waiting, turn)
+	if i >= 0 {
+		t.waiting = slices.Delete(t.waiting, i, i+1)
+	}
+	return i >= 0
+}
+
+// finish ends a request that has begun after some halvings.
+func (t *throttle) finish(halvings int, err error) {
+	throttles.Lock()
+	defer throttles.Unlock()
+	switch {
+	case isBusy(err) && halvings == t.halvings:
+		t.limit, t.wasBusy, t.halvings = max(min(t.limit, float64(t.running))/2, 1), true, halvings+1
+	case err != nil:
+	case t.wasBusy:
+		t.limit = min(t.limit+1/t.limit, maxRequests)
+	default:
+		t.limit = min(t.limit+1, maxRequests)
+	}
+	t.running, t.used = t.running-1, time.Now()
+	t.admit()
+}
+
+// isBusy reports whether a server has answered that it is overloaded or failing.
+func isBusy(err error) bool {
+	n, _ := triesAfter(err)
+	return n == busyTries
+}
