@@ -22,7 +22,7 @@ func firstSpan(name string) span {
 	if objstore.IsParquet(name) {
 		return span{-objstore.MaxFooter, objstore.MaxFooter}
 	}
-	return span{0, sniffBytes}
+	return span{0, objstore.TextStart}
 }
 
 // recent has the hashes of some addresses that were looked up.

@@ -11,12 +11,14 @@ import (
 const (
 	// A server gets initialRequests at a time, and one more for each response, up to maxRequests.
 	initialRequests, maxRequests = 32, 256
+	// slowGrowth is the least number of responses after which a busy server gets one more.
+	slowGrowth = 16
 	// rememberTime is how long the limit of an idle server is kept.
 	rememberTime = time.Minute
 )
 
 // throttle limits the requests that the process has in flight to one server or bucket. If that says
-// that it is busy, the limit is halved, and then grows by only one in each round trip (additive
+// that it is busy, the limit is halved, and then grows by at most one in a round trip (additive
 // increase, multiplicative decrease, as in TCP).
 type throttle struct {
 	limit    float64
@@ -95,7 +97,7 @@ func (t *throttle) finish(halvings int, err error) {
 		t.limit, t.wasBusy, t.halvings = max(min(t.limit, float64(t.running))/2, 1), true, halvings+1
 	case err != nil:
 	case t.wasBusy:
-		t.limit = min(t.limit+1/t.limit, maxRequests)
+		t.limit = min(t.limit+1/max(t.limit, slowGrowth), maxRequests)
 	default:
 		t.limit = min(t.limit+1, maxRequests)
 	}

@@ -45,8 +45,8 @@ type scan struct {
 	lends    lending
 	query    uint64 // see contract.HintedCursor
 
-	remote  *remoteScan // nil unless some chunks are remote
-	mayStop bool        // the first morsels may be all that is needed
+	prefetcher *prefetcher // may be nil
+	mayStop    bool        // the first morsels may be all that is needed
 
 	aggregated []int // the columns of the table that are read for an aggregate, not for the filter
 
@@ -123,8 +123,8 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 		}
 	}
 	src.mayStop = mayStop(s) || src.pruner != nil
-	src.remote = newRemoteScan(q.ctx, src, src.mayStop)
-	defer src.remote.close()
+	src.prefetcher = newPrefetcher(q.ctx, src, src.mayStop)
+	defer src.prefetcher.close()
 	return q.run(n, src, s)
 }
 
@@ -239,7 +239,7 @@ func (s *scan) morsels() int { return len(s.parts) }
 func (s *scan) mostWorkers() int { return len(s.workers) }
 
 // startsAlone implements cautiousSource. Each worker would fetch the bytes of a morsel.
-func (s *scan) startsAlone() bool { return s.remote != nil && s.mayStop }
+func (s *scan) startsAlone() bool { return s.prefetcher != nil && s.mayStop }
 
 // numbered returns true, because the parts may be read in another order than that of their rows.
 func (s *scan) numbered() bool { return true }
@@ -254,11 +254,11 @@ func (s *scan) read(ctx context.Context, w, m int, push func(*vector.Batch) erro
 		defer s.endStaged(p.staged)
 		sharers = min(s.sharers, chunkWorkers)
 	}
-	defer s.remote.end(m)
+	defer s.prefetcher.end(m)
 	if !s.claims.claim(p.chunk) || s.pruner.canSkip(p) {
 		return nil
 	}
-	s.remote.begin(m)
+	s.prefetcher.begin(m)
 	s.prepare(sw, push)
 	if p.searched {
 		if done, err := s.readSearched(ctx, sw, p); done {

@@ -11,7 +11,7 @@ import (
 	"github.com/eau2db/eau2/internal/tables/contract"
 )
 
-// A scan of remote files fetches the columns of its filter ahead. The others are late: they are
+// A scan of remote or cold files fetches the columns of its filter ahead. The others are late: they are
 // fetched when a chunk has rows left, which costs a round trip. They are fetched ahead, too, if they
 // are small, or once most chunks turn out to need them.
 
@@ -22,11 +22,11 @@ const (
 	commonRows = 8
 )
 
-// remoteScan fetches the bytes of a scan. The steps of its plan are the morsels.
-type remoteScan struct {
+// prefetcher fetches the bytes of a scan. The steps of its plan are the morsels.
+type prefetcher struct {
 	*prefetch.Plan
 	scan  *scan
-	table contract.RemoteTable
+	table contract.FileTable
 	early []int // the columns of the filter, as indexes in the scan
 
 	takesAll  atomic.Bool    // no column is late any more
@@ -37,31 +37,46 @@ type remoteScan struct {
 }
 
 // remoteTable returns t if its chunks are remote, and else nil.
-func remoteTable(t plan.Table) contract.RemoteTable {
-	if remote, ok := t.(contract.RemoteTable); ok && remote.IsRemote() {
+func remoteTable(t plan.Table) contract.FileTable {
+	if remote, ok := t.(contract.FileTable); ok && remote.IsRemote() {
 		return remote
 	}
 	return nil
 }
 
-// newRemoteScan returns nil unless s reads remote chunks. The caller must close the result.
-func newRemoteScan(ctx context.Context, s *scan, mayStop bool) *remoteScan {
-	r := &remoteScan{scan: s, table: remoteTable(s.node.Table)}
-	if r.table == nil || s.sharers == 0 {
+// newPrefetcher returns nil unless s reads chunks that are remote, or not in the page cache. The
+// caller must close the result.
+func newPrefetcher(ctx context.Context, s *scan, mayStop bool) *prefetcher {
+	t, ok := s.node.Table.(contract.FileTable)
+	if !ok || s.sharers == 0 {
+		return nil
+	}
+	r := &prefetcher{scan: s, table: t}
+	if s.filter != nil {
+		r.early = s.filter.cols
+	}
+	if !t.IsRemote() && !r.isCold() {
 		return nil
 	}
 	r.needsLate, r.index = make([]atomic.Bool, len(s.parts)), map[uint64]int{}
 	for m, p := range s.parts {
 		r.index[p.seq] = m
 	}
-	if s.filter != nil {
-		r.early = s.filter.cols
-	}
 	r.takesAll.Store(s.filter == nil || r.hasSmallLateColumns())
 	o := prefetchOptions(s.memory)
 	o.MayStop, o.MayGrow = mayStop, !r.takesAll.Load()
 	r.Plan = prefetch.NewPlan(ctx, len(s.parts), r.rangesOf, o)
 	return r
+}
+
+// isCold asks the kernel about a column of one morsel, which the optimizer has not sampled.
+func (r *prefetcher) isCold() bool {
+	s, cols := r.scan, r.early
+	if cols == nil {
+		cols = s.all
+	}
+	last := s.parts[len(s.parts)-1].chunk
+	return len(s.parts) > 1 && prefetch.IsCold(appendRanges(nil, r.table, s.node, last, cols[:min(len(cols), 1)], math.MaxInt))
 }
 
 func prefetchOptions(m *Memory) prefetch.Options {
@@ -72,7 +87,7 @@ func prefetchOptions(m *Memory) prefetch.Options {
 }
 
 // hasSmallLateColumns reports whether those of all morsels have less than lateBytes.
-func (r *remoteScan) hasSmallLateColumns() bool {
+func (r *prefetcher) hasSmallLateColumns() bool {
 	late := slices.DeleteFunc(slices.Clone(r.scan.all), func(i int) bool { return slices.Contains(r.early, i) })
 	var size prefetch.Size
 	for _, p := range r.scan.parts {
@@ -84,7 +99,7 @@ func (r *remoteScan) hasSmallLateColumns() bool {
 }
 
 // rangesOf returns the bytes that a morsel is known or expected to need.
-func (r *remoteScan) rangesOf(m int) []prefetch.Range {
+func (r *prefetcher) rangesOf(m int) []prefetch.Range {
 	s, p := r.scan, r.scan.parts[m]
 	if p.staged == nil || s.pruner.canSkip(p) {
 		return nil
@@ -101,7 +116,7 @@ func (r *remoteScan) rangesOf(m int) []prefetch.Range {
 
 // appendRanges appends the bytes for up to some rows of those columns of a scan that are not cached.
 func appendRanges(
-	dst []prefetch.Range, t contract.RemoteTable, n *plan.Scan, chunk int, cols []int, rows int,
+	dst []prefetch.Range, t contract.FileTable, n *plan.Scan, chunk int, cols []int, rows int,
 ) []prefetch.Range {
 	for _, i := range cols {
 		if !t.Cached(chunk, n.Cols[i]) {
@@ -112,7 +127,7 @@ func appendRanges(
 }
 
 // begin is called before a morsel is read. r may be nil.
-func (r *remoteScan) begin(m int) {
+func (r *prefetcher) begin(m int) {
 	if r != nil {
 		r.begun.Add(1)
 		r.Begin(m)
@@ -120,14 +135,14 @@ func (r *remoteScan) begin(m int) {
 }
 
 // end is called for each morsel, also if it is skipped. r may be nil.
-func (r *remoteScan) end(m int) {
+func (r *prefetcher) end(m int) {
 	if r != nil {
 		r.End(m)
 	}
 }
 
 // need is called before some columns of a morsel are read for the rows that are left. r may be nil.
-func (r *remoteScan) need(p scanMorsel, cols []int, left int) {
+func (r *prefetcher) need(p scanMorsel, cols []int, left int) {
 	isLate := func(i int) bool { return !slices.Contains(r.early, i) }
 	if r == nil || r.takesAll.Load() || !slices.ContainsFunc(cols, isLate) {
 		return
@@ -144,7 +159,7 @@ func (r *remoteScan) need(p scanMorsel, cols []int, left int) {
 }
 
 // close ends the plan. r may be nil.
-func (r *remoteScan) close() {
+func (r *prefetcher) close() {
 	if r != nil {
 		r.Close()
 	}
@@ -156,32 +171,4 @@ func mayStop(s sink) bool {
 		return true
 	}
 	return s != nil && mayStop(downstream(s))
-}
-
-// prefetchedDivisor limits the bytes that all scans have fetched ahead to a part of each budget.
-const prefetchedDivisor = 4
-
-// GrowPrefetched implements prefetch.Memory.
-func (m *Memory) GrowPrefetched(n int64) bool {
-	fits := true
-	for budget := m; budget != nil; budget = budget.parent {
-		fits = budget.prefetched.Add(n) <= budget.limit/prefetchedDivisor && fits
-	}
-	if fits && m.GrowLeaving(n, m.limit/prefetchedDivisor, "the bytes of remote files") == nil {
-		return true
-	}
-	m.addPrefetched(-n)
-	return false
-}
-
-// ShrinkPrefetched implements prefetch.Memory.
-func (m *Memory) ShrinkPrefetched(n int64) {
-	m.addPrefetched(-n)
-	m.Shrink(n)
-}
-
-func (m *Memory) addPrefetched(n int64) {
-	for budget := m; budget != nil; budget = budget.parent {
-		budget.prefetched.Add(n)
-	}
 }

@@ -366,7 +366,7 @@ func (r *chunkReader) picksRows(i int) bool {
 // load reads those of some columns that r does not have yet.
 func (r *chunkReader) load(ctx context.Context, cols []int) (err error) {
 	r.missing = slices.DeleteFunc(append(r.missing[:0], cols...), func(i int) bool { return r.arrays[i] != nil })
-	r.scan.remote.need(r.morsel, r.missing, r.left())
+	r.scan.prefetcher.need(r.morsel, r.missing, r.left())
 	if r.left() < r.n && slices.ContainsFunc(r.missing, r.picksRows) {
 		r.list()
 		r.gather(lendAll)

@@ -92,8 +92,9 @@ func inParallel(parts []part, fetch func(part)) {
 }
 
 const (
-	// textEnds is the bytes at both ends of a text that show its layout, and its row of totals.
-	textEnds = 64 << 10
+	// TextStart is the bytes of a text that show its layout: a header, and 64 KiB of rows. textEnd
+	// is those in which a row of totals is looked for.
+	TextStart, textEnd = 72 << 10, 64 << 10
 	// The footer of a Parquet file is expected in its last 1/footerDivisor, within these bytes.
 	footerDivisor, minFooter, MaxFooter = 64, 16 << 10, 128 << 10
 )
@@ -107,5 +108,5 @@ func ends(o Object) [][2]int64 {
 		n := min(max(o.Size/footerDivisor, minFooter), MaxFooter)
 		return [][2]int64{{o.Size - n, n}}
 	}
-	return [][2]int64{{0, textEnds}, {o.Size - textEnds, textEnds}}
+	return [][2]int64{{0, TextStart}, {o.Size - textEnd, textEnd}}
 }

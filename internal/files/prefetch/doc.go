@@ -10,6 +10,7 @@
 //	defer plan.End(chunk)
 //
 // A [Scan] is a Plan for bytes that are read in their order, such as those of text files.
+// For local files that are not in the page cache, a Plan tells the kernel what to read (local.go).
 //
 // # Requests
 //

@@ -55,6 +55,7 @@ type Plan struct {
 	read    int64 // the bytes of the steps that have ended
 	uses    map[*block]*use
 	queue   []*block // those that should be fetched, in order
+	advised Size     // the ranges of local files
 	running int      // the number of workers
 }
 
@@ -143,6 +144,7 @@ type round struct {
 	wanted
 	steps []*step
 	lacks [][]Range // the ranges of each step that have missing bytes
+	local []Range
 }
 
 // want adds a step to a round, and makes it a user of the blocks that exist already.
@@ -150,7 +152,9 @@ func (p *Plan) want(r *round, n int) {
 	s, before := p.step(n), r.bytes
 	var lacks []Range
 	for _, one := range resolve(nil, p.ranges(n)...) {
-		if missing := p.hold(s, one); missing != nil {
+		if _, isRemote := one.File.(*File); !isRemote {
+			p.wantLocal(r, one)
+		} else if missing := p.hold(s, one); missing != nil {
 			r.add(one, missing)
 			lacks = append(lacks, one)
 		}
@@ -159,6 +163,15 @@ func (p *Plan) want(r *round, n int) {
 	s.bytes += r.bytes - before
 	if !s.begun {
 		p.ahead += r.bytes - before
+	}
+}
+
+// wantLocal adds a range of a local file to a round. If an earlier step has had some of it, that is
+// taken to be its beginning.
+func (p *Plan) wantLocal(r *round, one Range) {
+	before := p.advised.bytes
+	if n := p.advised.Add([]Range{one}) - before; n > 0 {
+		r.local, r.bytes = append(r.local, Range{one.File, one.At + one.N - n, n}), r.bytes+n
 	}
 }
 
@@ -171,6 +184,12 @@ func (p *Plan) request(r *round) {
 		}
 	}
 	releaseAll(created)
+	if r.local != nil {
+		p.workers.Go(func() error {
+			p.advise(r.local)
+			return nil
+		})
+	}
 	for n := min(len(p.queue), MaxRequests-p.running); n > 0; n-- {
 		p.running++
 		p.workers.Go(p.work)

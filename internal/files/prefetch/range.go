@@ -18,7 +18,8 @@ type Joined interface {
 	AppendRanges(dst []Range, at, n int64) []Range
 }
 
-// resolve returns the same bytes as ranges of files that are neither sections nor Joined.
+// resolve returns the same bytes as ranges of remote and local files. It leaves out those of any
+// other reader, such as bytes in memory.
 func resolve(dst []Range, ranges ...Range) []Range {
 	for _, r := range ranges {
 		switch f := r.File.(type) {
@@ -27,7 +28,7 @@ func resolve(dst []Range, ranges ...Range) []Range {
 			dst = resolve(dst, Range{outer, at + r.At, min(r.N, size-r.At)})
 		case Joined:
 			dst = resolve(dst, f.AppendRanges(nil, r.At, r.N)...)
-		default:
+		case *File, Local:
 			if r.N > 0 {
 				dst = append(dst, r)
 			}

@@ -110,10 +110,10 @@ type BufferedTable interface {
 	WorkerBytes(cols []int, budget int64) int64
 }
 
-// RemoteTable is a Table whose chunks may lie in remote files. Its scans fetch their bytes ahead.
-type RemoteTable interface {
+// FileTable is a Table whose chunks lie in files. Its scans can fetch their bytes ahead.
+type FileTable interface {
 	CursorTable
-	// IsRemote reports whether they do.
+	// IsRemote reports whether some of the files are.
 	IsRemote() bool
 	// AppendRanges appends about the bytes that it takes to read the first rows of a column of a
 	// chunk that is not Cached.

@@ -50,7 +50,7 @@ var (
 	_ contract.LeafTable     = (*File)(nil)
 	_ contract.CursorTable   = (*File)(nil)
 	_ contract.BufferedTable = (*File)(nil)
-	_ contract.RemoteTable   = (*File)(nil)
+	_ contract.FileTable     = (*File)(nil)
 	_ contract.HintedCursor  = (*fileCursor)(nil)
 )
 
@@ -139,7 +139,7 @@ func (f *File) WorkerBytes(cols []int, _ int64) int64 {
 	return f.limits.WorkerBytes(all)
 }
 
-// IsRemote implements contract.RemoteTable.
+// IsRemote implements contract.FileTable.
 func (f *File) IsRemote() bool { return f.isRemote }
 
 // Rows returns the number of rows.

@@ -2,6 +2,7 @@ package format
 
 import (
 	"bytes"
+	"context"
 	"encoding/base64"
 	"fmt"
 	"slices"
@@ -64,7 +65,7 @@ func decodeSchema(text string) *arrow.Schema {
 		return nil
 	}
 	r := &arrowReader{source: bytes.NewReader(message), views: map[any]int{}}
-	if recovering(r.open) != nil {
+	if recovering(func() error { return r.open(context.Background()) }) != nil {
 		return nil
 	}
 	return r.schema

@@ -20,6 +20,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/engine/internal/files/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/files/prefetch"
 	"github.com/eau2db/eau2/internal/types/shapes"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
@@ -59,7 +60,7 @@ type arrowChunk struct{ record, lo, n int }
 
 func openArrow(ctx context.Context, s Source, l buffers.Limits) (Reader, error) {
 	r := &arrowReader{source: s, views: map[any]int{}, recent: map[int]weak.Pointer[arrowRecord]{}}
-	if err := recovering(r.open); err != nil {
+	if err := recovering(func() error { return r.open(ctx) }); err != nil {
 		return nil, err
 	}
 	return r, r.limit(ctx, l)
@@ -71,7 +72,12 @@ func (r *arrowReader) widen(ctx context.Context) error {
 	if !slices.ContainsFunc(r.schema.Fields(), mayBeWide) {
 		return nil
 	}
+	remote := prefetch.NewPlan(ctx, len(r.records), func(i int) []prefetch.Range {
+		return []prefetch.Range{{File: r.source, At: r.records[i].at, N: r.records[i].size}}
+	}, prefetch.Options{})
+	defer remote.Close()
 	for i := range r.records {
+		remote.Begin(i)
 		err := r.withRecord(ctx, i, func(record arrow.RecordBatch) {
 			for col, a := range record.Columns() {
 				t := sqltype.NewType(r.fields[col].Type, r.kinds.At(col))
@@ -80,6 +86,7 @@ func (r *arrowReader) widen(ctx context.Context) error {
 				r.kinds.Set(col, t.Kind)
 			}
 		})
+		remote.End(i)
 		if err != nil {
 			return err
 		}
@@ -105,14 +112,14 @@ func recovering(f func() error) (err error) {
 }
 
 // open finds the messages.
-func (r *arrowReader) open() error {
+func (r *arrowReader) open(ctx context.Context) error {
 	const magic = "ARROW1\x00\x00"
 	start := make([]byte, len(magic))
 	if _, err := r.source.ReadAt(start, 0); err != nil {
 		return errArrow
 	}
 	if string(start) != magic {
-		return r.findMessages(0)
+		return r.findMessages(ctx, 0, nil)
 	}
 	at := int64(len(magic))
 	if r.hasBareSchema(at) {
@@ -121,7 +128,7 @@ func (r *arrowReader) open() error {
 			return err
 		}
 	}
-	err := r.findMessages(at)
+	err := r.findMessages(ctx, at, r.remoteHeaders())
 	for i := range r.records {
 		if r.records[i].dicts == 0 { // a file, unlike a stream, may have its dictionaries last
 			r.records[i].dicts = len(r.dicts)
@@ -131,8 +138,17 @@ func (r *arrowReader) open() error {
 }
 
 // findMessages lists the messages from an offset on. The first is the schema, unless that is known.
-func (r *arrowReader) findMessages(at int64) error {
-	for {
+// headers has those that are worth fetching ahead, in order.
+func (r *arrowReader) findMessages(ctx context.Context, at int64, headers []prefetch.Range) error {
+	remote := prefetch.NewPlan(ctx, len(headers), func(i int) []prefetch.Range { return headers[i : i+1] }, prefetch.Options{})
+	defer remote.Close()
+	for step := 0; ; {
+		for ; step < len(headers) && headers[step].At < at; step++ {
+			remote.End(step)
+		}
+		if step < len(headers) {
+			remote.Begin(step)
+		}
 		kind, rows, m, err := r.message(r.source, at)
 		if err != nil {
 			return err

@@ -125,6 +125,9 @@ func openEach(
 ) (names []string, readers []Reader, size int64, err error) {
 	var g task.Group
 	g.SetLimit(openers)
+	if o.Limits.Remote { // most of them wait
+		g.SetLimit(prefetch.MaxRequests)
+	}
 	readers, errs := make([]Reader, len(files)), make([]error, len(files))
 	var failed atomic.Bool
 	for i := 0; i < len(files) && !failed.Load(); i++ {

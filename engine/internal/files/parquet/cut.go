@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/files/buffers"
+	"github.com/eau2db/eau2/internal/files/prefetch"
 )
 
 const (
@@ -42,9 +43,13 @@ func (f *File) Limit(ctx context.Context, l buffers.Limits) error {
 	}
 	before, leaves := f.chunks, f.usedLeaves()
 	f.chunks = nil
+	remote := f.planGroups(ctx, len(f.groups), func(group int) []prefetch.Range { return f.askedHeaders(group, leaves) })
+	defer remote.Close()
 	for rest := before; len(rest) > 0; {
 		n := sort.Search(len(rest), func(i int) bool { return rest[i].group > rest[0].group })
+		remote.Begin(rest[0].group)
 		f.cutGroup(ctx, rest[:n], leaves)
+		remote.End(rest[0].group)
 		rest = rest[n:]
 	}
 	f.stats.Clear()

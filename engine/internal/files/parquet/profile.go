@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/binary"
 	"slices"
+
+	"github.com/eau2db/eau2/internal/files/prefetch"
 )
 
 // The footer has the bytes of a column in a row group. It does not say whether its long rows are
@@ -105,17 +107,7 @@ type measurer struct {
 // dictionarySize returns the bytes of the dictionary page of c, and the mean length of its strings.
 // Both are 0 if it has none, or if the footer shows that it does not matter.
 func (m *measurer) dictionarySize(ctx context.Context, c *columnChunk, expands bool) (bytes, mean int64) {
-	const coded = 1<<plainDictionary | 1<<rleDictionary
-	isShort := len(c.stats.max) > 0 && max(len(c.stats.min), len(c.stats.max)) < longBound
-	if c.text > 0 {
-		isShort = c.text <= longString*c.values
-	}
-	switch {
-	case c.encodings&coded == 0, ctx.Err() != nil:
-		return 0, 0
-	case isShort && (m.file.limits.Remote || !expands):
-		return 0, 0
-	case m.file.limits.Remote && (c.text > 0 || c.plain < mostCoded || c.hasCodedBounds()):
+	if ctx.Err() != nil || !m.file.asksDictionary(c, expands) {
 		return 0, 0
 	}
 	h, err := m.header()
@@ -123,6 +115,32 @@ func (m *measurer) dictionarySize(ctx context.Context, c *columnChunk, expands b
 		return 0, 0
 	}
 	return int64(h.size), int64(h.size / h.values)
+}
+
+// asksDictionary reports whether c has a dictionary of which the footer tells too little.
+func (f *File) asksDictionary(c *columnChunk, expands bool) bool {
+	const coded = 1<<plainDictionary | 1<<rleDictionary
+	isShort := len(c.stats.max) > 0 && max(len(c.stats.min), len(c.stats.max)) < longBound
+	if c.text > 0 {
+		isShort = c.text <= longString*c.values
+	}
+	switch {
+	case c.encodings&coded == 0:
+		return false
+	case !f.limits.Remote:
+		return !isShort || expands
+	}
+	return c.text == 0 && c.plain >= mostCoded && !c.hasCodedBounds()
+}
+
+// askedHeaders returns the bytes that dictionarySize reads in a row group of a remote file.
+func (f *File) askedHeaders(group int, leaves []*node) (ranges []prefetch.Range) {
+	for _, n := range leaves {
+		if c := &f.groups[group].columns[n.leaf]; c.kind == byteArrays && f.asksDictionary(c, false) {
+			ranges = append(ranges, prefetch.Range{File: f.r, At: c.start(), N: min(c.size, shortHeader+readAhead)})
+		}
+	}
+	return ranges
 }
 
 // hasLongEntry reports whether the dictionary has a string that a column.Dict does not take.

@@ -16,6 +16,7 @@ type quirks struct {
 	miscounts  bool // the number of NULLs can be wrong
 	badBounds  bool // values can lie outside the bounds
 	badStrings bool // the same for byte arrays, whose number of NULLs can be wrong, too
+	onePage    bool // a column of a row group is one page, however large
 	shortSize  bool // the size of a column lacks the header of its dictionary
 
 	// Many writers have compared the bytes of decimals in a wrong order: parquet-cpp
@@ -41,6 +42,7 @@ func quirksOf(createdBy string) (a quirks) {
 		a.exact = true
 	case "duckdb":
 		a.ordered = true // DuckDB writes column orders from 1.5 on
+		a.onePage = true
 	case "parquet-cpp": // pyarrow up to 3
 		a.loose, a.miscounts, a.badStrings = true, true, true
 	case "parquet-cpp-arrow":

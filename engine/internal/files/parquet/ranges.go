@@ -1,6 +1,10 @@
 package parquet
 
-import "github.com/eau2db/eau2/internal/files/prefetch"
+import (
+	"context"
+
+	"github.com/eau2db/eau2/internal/files/prefetch"
+)
 
 // AppendRanges appends about the bytes of the file that it takes to read the first rows of a column
 // of a chunk. They begin with its row group, for the dictionary and the headers of earlier pages.
@@ -14,6 +18,9 @@ func (f *File) AppendRanges(dst []prefetch.Range, chunk, col, rows int) []prefet
 	}
 	group := &f.groups[p.group]
 	share := float64(p.lo+rows) / float64(group.rows)
+	if f.quirks.onePage {
+		share = 1
+	}
 	for _, leaf := range n.appendLeaves(nil) {
 		c := &group.columns[leaf.leaf]
 		dst = append(dst, prefetch.Range{File: f.r, At: c.start(), N: c.prefixBytes(share, len(f.leaves))})
@@ -41,4 +48,12 @@ func (f *File) fetch(chunk, col int, rows []int32) {
 		n = int(rows[len(rows)-1]) + 1
 	}
 	prefetch.Fetch(f.AppendRanges(nil, chunk, col, n))
+}
+
+// planGroups returns a plan with a step for each of some row groups, or nil for a local file.
+func (f *File) planGroups(ctx context.Context, groups int, ranges func(step int) []prefetch.Range) *prefetch.Plan {
+	if !f.isRemote {
+		return nil
+	}
+	return prefetch.NewPlan(ctx, groups, ranges, prefetch.Options{})
 }

@@ -11,6 +11,7 @@ import (
 	"strconv"
 
 	"github.com/eau2db/eau2/engine/internal/files/typetext"
+	"github.com/eau2db/eau2/internal/files/prefetch"
 	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/types/shapes"
@@ -36,11 +37,19 @@ func (f *File) widen(n *node) {
 			unknown = append(unknown, group)
 		}
 	}
+	remote := f.planGroups(context.Background(), len(unknown), func(step int) []prefetch.Range {
+		c := &f.groups[unknown[step]].columns[n.leaf]
+		return []prefetch.Range{{File: f.r, At: c.start(), N: c.size}}
+	})
+	defer remote.Close()
 	for groups := range slices.Chunk(unknown, min(runtime.GOMAXPROCS(0), mostWidening)) {
 		var reading task.Group
 		copies := slices.Repeat([]node{*n}, len(groups))
 		for i, group := range groups {
+			step, _ := slices.BinarySearch(unknown, group)
 			reading.Go(func() error {
+				remote.Begin(step)
+				defer remote.End(step)
 				f.widenByValues(&copies[i], group)
 				return nil
 			})

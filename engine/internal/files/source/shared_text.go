@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/files/prefetch"
 	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/types/times"
@@ -205,8 +206,12 @@ func (t *textTable) statsOf(ctx context.Context, ranges []int) ([][]column.Stats
 	g, ctx := task.WithContext(ctx)
 	o := t.cache.loader.Runner.Options(ctx)
 	g.SetLimit(schedule.Workers(o.ThreadCount(), o.Memory.Limit(), t.WorkerBytes(t.cols, o.Memory.Limit())))
+	remote := t.planSurvey(ctx, ranges, o.Memory)
+	defer remote.Close()
 	for i, r := range ranges {
 		g.Go(func() error {
+			remote.Begin(i)
+			defer remote.End(i)
 			columns, err := t.read(ctx, r, false)
 			for _, col := range columns {
 				stats[i] = append(stats[i], col.stats)
@@ -215,6 +220,19 @@ func (t *textTable) statsOf(ctx context.Context, ranges []int) ([][]column.Stats
 		})
 	}
 	return stats, g.Wait()
+}
+
+// planSurvey returns a plan with a step for each of some ranges, or nil for local files.
+func (t *textTable) planSurvey(ctx context.Context, ranges []int, memory prefetch.Memory) *prefetch.Plan {
+	if !t.IsRemote() {
+		return nil
+	}
+	return prefetch.NewPlan(ctx, len(ranges), func(i int) []prefetch.Range {
+		if !slices.ContainsFunc(t.cols, func(col int) bool { return t.parsed.get(ranges[i], col).stats.Rows == 0 }) {
+			return nil
+		}
+		return t.AppendRanges(nil, ranges[i], 0, 0)
+	}, prefetch.Options{Memory: memory})
 }
 
 func appendStats(b []byte, s column.Stats) []byte {

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/files/prefetch"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/tables/contract"
 	"github.com/eau2db/eau2/internal/types/sqltype"
@@ -72,8 +74,8 @@ type textTable struct {
 }
 
 var (
-	_ distribute.File      = (*textTable)(nil)
-	_ contract.CursorTable = (*textTable)(nil)
+	_ distribute.File    = (*textTable)(nil)
+	_ contract.FileTable = (*textTable)(nil)
 )
 
 const maxRanges = 1 << 20
@@ -113,6 +115,7 @@ func (t *textTable) WorkerBytes([]int, int64) int64 {
 type text struct {
 	*sor.Input
 	options sor.Options
+	content sor.Source
 	size    int64
 }
 
@@ -131,7 +134,9 @@ func (c *Cache) textOf(ctx context.Context, f fileSet, in *sor.Input) (_ *text, 
 	t := &text{options: c.loader.TextOptions(ctx, f.input(), f.loadOptions())}
 	t.options.ChunkRows, t.options.Progress = column.ChunkRows, nil
 	t.options.Memory = c.loader.Runner.Memory // other sessions may use t, too
-	t.Input, t.size, err = in.Concatenate(ctx, &t.options)
+	if t.Input, t.size, err = in.Concatenate(ctx, &t.options); err == nil {
+		t.content, err = t.Content(ctx, "")
+	}
 	return t, err
 }
 
@@ -218,6 +223,22 @@ func (t *textTable) Traits() contract.Traits {
 
 func (t *textTable) Cached(r, col int) bool {
 	return !slices.Contains(t.cols, col) || t.parsed.get(r, col).array != nil
+}
+
+func (t *textTable) IsRemote() bool {
+	_, isLocal := objstore.OnThisMachine(t.path)
+	return !isLocal
+}
+
+// AppendRanges appends all of a range. It appends nothing after an error, which the read repeats.
+func (t *textTable) AppendRanges(dst []prefetch.Range, r, _, _ int) []prefetch.Range {
+	const lastRow = 32 << 10 // the usual bytes that a range needs after its end
+	in, err := t.text()
+	if err != nil {
+		return dst
+	}
+	cut := t.cuts[r]
+	return append(dst, prefetch.Range{File: in.content, At: cut.From, N: cmp.Or(cut.Len, in.size-cut.From) + lastRow})
 }
 
 func (t *textTable) ChunkStats(r, col int) column.Stats {

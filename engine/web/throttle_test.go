@@ -1,0 +1,79 @@
+package web
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/eau2db/eau2/internal/tools/nodetest"
+)
+
+// crowd sends requests with 64 goroutines to a server that takes some at a time, in simulated time.
+func crowd(t *testing.T, server string, takes int64, requests int) (refused, most int64) {
+	var now, peak, refusals atomic.Int64
+	var all sync.WaitGroup
+	try := func() error {
+		n := now.Add(1)
+		defer now.Add(-1)
+		peak.Store(max(peak.Load(), n))
+		time.Sleep(30 * time.Millisecond)
+		if n > takes {
+			refusals.Add(1)
+			return byStatus(http.StatusServiceUnavailable, nil, errors.New("slow down"))
+		}
+		return nil
+	}
+	for range 64 {
+		all.Go(func() {
+			for range requests / 64 {
+				if err := retry(t.Context(), func() error { return throttled(t.Context(), server, try) }); err != nil {
+					t.Errorf("%d at a time: %v", takes, err)
+				}
+			}
+		})
+	}
+	all.Wait()
+	delete(throttles.byServer, server)
+	return refusals.Load(), peak.Load()
+}
+
+func TestABusyServerGetsFewerRequests(t *testing.T) {
+	const requests = 1280
+	for takes, mostRefused := range map[int64]int64{1: requests / 4, 4: requests / 8, 16: requests / 16, 64: 0} {
+		nodetest.Bubble(t, func(t *testing.T) {
+			began := time.Now()
+			refused, most := crowd(t, t.Name(), takes, requests)
+			best := time.Duration(requests/takes) * 30 * time.Millisecond
+			if refused > mostRefused || most < takes || time.Since(began) > 2*best+2*time.Second {
+				t.Errorf("%d at a time: %d refusals, up to %d at once, %v", takes, refused, most, time.Since(began))
+			}
+		})
+	}
+}
+
+func TestACancelledRequestLeavesTheQueue(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
+		defer delete(throttles.byServer, t.Name())
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		var all sync.WaitGroup
+		var sent atomic.Int64
+		for range 2 * initialRequests {
+			all.Go(func() {
+				_ = throttled(ctx, t.Name(), func() error {
+					sent.Add(1)
+					time.Sleep(time.Minute)
+					return ctx.Err()
+				})
+			})
+		}
+		all.Wait()
+		if left := throttles.byServer[t.Name()]; sent.Load() != initialRequests || left.running+len(left.waiting) > 0 {
+			t.Errorf("%d were sent, and %d still count", sent.Load(), left.running+len(left.waiting))
+		}
+	})
+}
