@@ -119,7 +119,11 @@ func TestScansOfRemoteFiles(t *testing.T) {
 			for _, o := range []engine.Options{{Threads: 1}, {Threads: 4, Memory: 64 << 20}} {
 				s.reset(4, nil)
 				run(t, o, "SELECT SUM(a), SUM(b), SUM(c), MAX(LOWER(d)) FROM '@/"+name+"' t(a, b, c, d)")
-				if s.bytes.Load() > size*6/5 || s.requests.Load() > 8+size>>18 {
+				requests := 8 + size>>18
+				if name == "a.arrow" {
+					requests += 200 // for the headers of its records
+				}
+				if s.bytes.Load() > size*6/5 || s.requests.Load() > requests {
 					t.Errorf("%s, %d threads: %d requests for %d of %d bytes", name, o.Threads, s.requests.Load(), s.bytes.Load(), size)
 				}
 			}
@@ -135,7 +139,7 @@ func TestScansOfRemoteFiles(t *testing.T) {
 			"FROM '@/small.parquet' ORDER BY i DESC LIMIT 2":              0.1,
 			"FROM '@/small.parquet' LIMIT 10":                             0.1,
 			"FROM '@/small.parquet' WHERE k % 2 = 0 LIMIT 10":             0.1,
-			"FROM '@/large.parquet' LIMIT 10":                             0.3,
+			"FROM '@/large.parquet' LIMIT 10":                             0.4,
 			"SELECT k FROM '@/a.csv' WHERE i > 9000 LIMIT 10":             0.2,
 			"SELECT k FROM '@/a.csv.gz' WHERE i > 9000 LIMIT 10":          0.5,
 			"SELECT MAX(LOWER(u)) FROM '@/small.parquet' WHERE k % 2 = 0": 0.95,

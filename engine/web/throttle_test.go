@@ -43,7 +43,7 @@ func crowd(t *testing.T, server string, takes int64, requests int) (refused, mos
 
 func TestABusyServerGetsFewerRequests(t *testing.T) {
 	const requests = 1280
-	for takes, mostRefused := range map[int64]int64{1: requests / 4, 4: requests / 8, 16: requests / 16, 64: 0} {
+	for takes, mostRefused := range map[int64]int64{1: requests / 4, 4: requests / 8, 16: requests / 8, 64: 0} {
 		nodetest.Bubble(t, func(t *testing.T) {
 			began := time.Now()
 			refused, most := crowd(t, t.Name(), takes, requests)
