@@ -169,6 +169,16 @@ func TestScansOfRemoteFiles(t *testing.T) {
 			t.Errorf("%d requests", s.requests.Load())
 		}
 	})
+	t.Run("look up the files of a list together, and once", func(t *testing.T) {
+		var arrived sync.WaitGroup
+		arrived.Add(3)
+		s.reset(0, func(http.ResponseWriter, *http.Request) bool {
+			arrived.Done()
+			arrived.Wait()
+			return false
+		})
+		run(t, engine.Options{}, "SELECT 1 FROM read_parquet(['@/small.parquet', '@/large.parquet']), '@/./small.parquet' LIMIT 0")
+	})
 	t.Run("need no range that counts from the end", func(t *testing.T) {
 		s.reset(0, func(_ http.ResponseWriter, r *http.Request) bool {
 			if strings.HasPrefix(r.Header.Get("Range"), "bytes=-") {

@@ -121,6 +121,7 @@ func (pl *planner) lookUp(f func() error) error {
 
 // bind binds a query to the tables.
 func (pl *planner) bind(ctx context.Context, q *syntax.Query, args []syntax.Arg) (b *sql.Bound, err error) {
+	pl.findFiles(ctx, q)
 	err = pl.lookUp(func() error {
 		pl.catalog = nil
 		if q.Frame != nil {
@@ -137,6 +138,29 @@ func (pl *planner) bind(ctx context.Context, q *syntax.Query, args []syntax.Arg)
 		return err
 	})
 	return b, err
+}
+
+// findFiles looks up together the remote files that q names, if they are several. The binder would
+// wait for one after the other.
+func (pl *planner) findFiles(ctx context.Context, q *syntax.Query) {
+	if pl.tables.files.Folders != nil || pl.tables.files.HasFiles() {
+		return
+	}
+	var addresses []objstore.Address
+	seen := map[string]bool{}
+	for _, file := range q.NamedFiles() {
+		if !objstore.Is(file.Name) || seen[file.Name] {
+			continue
+		}
+		seen[file.Name] = true
+		allowed, address, err := pl.locate(ctx, sql.FileRef{Path: file.Name})
+		if err == nil && !objstore.IsConfined(allowed) {
+			addresses = append(addresses, address)
+		}
+	}
+	if len(addresses) > 1 {
+		objstore.FindTogether(ctx, addresses)
+	}
 }
 
 // Scan returns a plan that reads t: the query of a view, or a scan.

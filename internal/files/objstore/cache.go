@@ -25,6 +25,8 @@ type cache struct {
 	file    *tempfile.File               // holds the extents that are not in memory; may be nil
 	noDisk  bool                         // the file cannot be written
 	failed  map[string]error             // each file's error, so that a request's retries are not repeated
+
+	listings map[string]earlyListing // by the paths of their addresses
 }
 
 // caches has the cache of each running statement, by the Done channel of its context.
@@ -32,7 +34,10 @@ var caches sync.Map
 
 // cacheOf returns the cache that is closed when ctx ends.
 func cacheOf(ctx context.Context) *cache {
-	c := &cache{space: tempfile.SpaceOf(ctx, ""), extents: map[string][]prefetch.Extent{}, failed: map[string]error{}}
+	c := &cache{
+		space: tempfile.SpaceOf(ctx, ""), extents: map[string][]prefetch.Extent{}, failed: map[string]error{},
+		listings: map[string]earlyListing{},
+	}
 	if old, ok := caches.LoadOrStore(ctx.Done(), c); ok {
 		return old.(*cache)
 	}
@@ -40,7 +45,7 @@ func cacheOf(ctx context.Context) *cache {
 		caches.Delete(ctx.Done())
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		c.extents, c.failed = nil, nil
+		c.extents, c.failed, c.listings = nil, nil, nil
 		if c.file != nil {
 			_ = c.file.Close() // nothing in it is needed any more
 		}

@@ -4,13 +4,14 @@ import (
 	"context"
 	"sync/atomic"
 
+	"github.com/eau2db/eau2/internal/files/fileformat"
 	"github.com/eau2db/eau2/internal/files/prefetch"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // Prefetch fetches in parallel what it takes to open files that were found: all of a small file,
-// the footer of a Parquet file, and both ends of any other. It ignores local paths. An error recurs
-// when the file is read.
+// the footer of a Parquet file, the beginning of a compressed one, and both ends of any other. It
+// ignores local paths. An error recurs when the file is read.
 func Prefetch(paths []string) {
 	var failed atomic.Bool
 	inParallel(partsOf(paths, ends), func(p part) {
@@ -104,6 +105,8 @@ func ends(o Object) [][2]int64 {
 	switch {
 	case o.Size <= smallFile:
 		return [][2]int64{{0, o.Size}}
+	case fileformat.OfEnding(Name(o.Address)).Is(fileformat.Compression): // a decoder reads far ahead
+		return [][2]int64{{0, smallFile}}
 	case IsParquet(o.Address):
 		n := min(max(o.Size/footerDivisor, minFooter), MaxFooter)
 		return [][2]int64{{o.Size - n, n}}

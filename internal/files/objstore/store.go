@@ -70,9 +70,10 @@ func list(ctx context.Context, address Address, direct bool) (objects []Object, 
 		}
 		direct = true
 	}
-	s, err := StoreOf(address)
-	if err == nil {
-		objects, err = s.List(ctx, address, direct)
+	if early, ok := cacheOf(ctx).takeListing(address, direct || CredentialsOf(ctx) != nil); ok {
+		objects, err = early.objects, early.err
+	} else {
+		objects, err = listInStore(ctx, address, direct)
 	}
 	if err == nil && len(objects) == 0 {
 		err = fs.ErrNotExist
@@ -82,6 +83,14 @@ func list(ctx context.Context, address Address, direct bool) (objects []Object, 
 	}
 	useCache(ctx, objects)
 	return objects, nil
+}
+
+func listInStore(ctx context.Context, address Address, direct bool) ([]Object, error) {
+	s, err := StoreOf(address)
+	if err != nil {
+		return nil, err
+	}
+	return s.List(ctx, address, direct)
 }
 
 // useCache gives objects the cache of a statement.

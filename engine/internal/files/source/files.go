@@ -91,6 +91,9 @@ func (f *file) provisional() bool {
 	return false
 }
 
+// HasFiles reports whether the statement has found some.
+func (s *Files) HasFiles() bool { return len(s.files) > 0 }
+
 // Provisional reports whether some tables lack rows or columns of their files.
 func (s *Files) Provisional() bool { return slices.ContainsFunc(s.files, (*file).provisional) }
 

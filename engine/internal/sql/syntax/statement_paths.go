@@ -78,21 +78,26 @@ func ClientFiles(st Statement, compute func(*Query, ast.Expr) []string) []Ref {
 	} else if q == nil {
 		return nil
 	}
-	var files []Ref
-	for _, at := range q.fileSources {
-		written := q.clientFileTokens(at)
-		for i := written.start; i < written.end; i++ {
-			if q.isFile(i) {
-				files = append(files, Ref{Name: q.value(i), File: true, Pos: q.Pos(i)})
-			}
-		}
-	}
+	files := q.NamedFiles()
 	for _, call := range q.fileCalls {
 		if len(call.Args) != 1 {
 			continue
 		}
 		for _, name := range compute(q, call.Args[0]) {
 			files = append(files, Ref{Name: name, File: true, Pos: q.Pos(call.Lo)})
+		}
+	}
+	return files
+}
+
+// NamedFiles returns those of the ClientFiles of q whose names are written out.
+func (q *Query) NamedFiles() (files []Ref) {
+	for _, at := range q.fileSources {
+		written := q.clientFileTokens(at)
+		for i := written.start; i < written.end; i++ {
+			if q.isFile(i) {
+				files = append(files, Ref{Name: q.value(i), File: true, Pos: q.Pos(i)})
+			}
 		}
 	}
 	return files
