@@ -22,6 +22,10 @@
 // durable, and needs no other index. So a backup is complete or absent, and several may be written
 // at once. Other files are ignored.
 //
+// Each backup has its own TIME: else equal ones would have one name, and Prune would take the
+// marker of one for that of the other. A Writer writes its marker, and begins again with a later
+// time if it then finds another marker or an index with the same.
+//
 // # Pruning
 //
 // [Place.Prune] durably removes indexes, and then the files that no index names. A Writer may be

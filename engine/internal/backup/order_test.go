@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -74,5 +75,41 @@ func TestPruneDoesNotCountABackupOfTheFuture(t *testing.T) {
 			t.Errorf("got %+v", got)
 		}
 		p.expectBackups(names[2], names[1])
+	})
+}
+
+func TestEqualBackupsOfTheSameMicrosecondAreAllKept(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newTestPlace(t)
+		at := time.Now()
+		begin := func() *Writer {
+			p.now = at.Add(-time.Second + time.Nanosecond)
+			return p.begin(oldTable)
+		}
+		first, besideFirst := begin(), begin()
+		p.commit(first)
+		p.prune(Retention{Count: 9}) // removes the markers with the time of the first
+		p.commit(besideFirst)
+		p.commit(begin())
+		var racing sync.WaitGroup
+		for range 5 {
+			racing.Go(func() {
+				w, err := p.NewWriter(t.Context(), at.Add(-time.Hour), func(int) {})
+				if err == nil {
+					defer w.Close(t.Context())
+					_, err = w.Commit(t.Context())
+				}
+				if err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		racing.Wait()
+		if all, err := p.Backups(t.Context()); len(all) != 8 {
+			t.Errorf("the backups are %q, %v", all, err)
+		}
+		if left, err := p.markers(t.Context(), backupMarker); len(left) > 0 || err != nil {
+			t.Errorf("the markers are %q, %v", left, err)
+		}
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -36,29 +37,54 @@ type Writer struct {
 	withDeletions  map[file]storedColumn // the columns that have any, by identity
 }
 
-// NewWriter begins the backup of a snapshot that was taken at some time. Close it after use.
+// NewWriter begins the backup of a snapshot that was taken at some time. The backup gets a slightly
+// later time if another one has that. Close the Writer after use.
 func (p *Place) NewWriter(ctx context.Context, at time.Time, progress Progress) (*Writer, error) {
-	marker, err := p.mark(ctx, at, backupMarker)
-	if err != nil {
-		return nil, err
-	}
-	w := &Writer{Index: Index{Time: at}, place: p, progress: progress, markers: []string{marker}}
-	if err := w.begin(ctx); err != nil {
+	for {
+		marker, err := p.mark(ctx, at, backupMarker)
+		if err != nil {
+			return nil, err
+		}
+		w := &Writer{Index: Index{Time: at}, place: p, progress: progress, markers: []string{marker}}
+		if err = w.begin(ctx); err == nil {
+			return w, nil
+		}
 		w.Close(ctx)
-		return nil, err
+		if !errors.Is(err, errTimeTaken) {
+			return nil, err
+		}
+		delay := time.Microsecond + rand.N(time.Millisecond) // the other Writer may give way too
+		if !task.Sleep(ctx, delay) {
+			return nil, ctx.Err()
+		}
+		at = at.Add(delay)
 	}
-	return w, nil
 }
 
+var errTimeTaken = errors.New("another backup has the same time")
+
+// begin lists the markers before the indexes, since a Writer removes its marker last.
 func (w *Writer) begin(ctx context.Context) error {
 	running, err := w.place.markers(ctx, backupMarker)
 	if err != nil {
 		return err
 	}
-	w.isListed = slices.Contains(running, w.markers[0])
+	own := w.markers[0]
+	w.isListed = slices.Contains(running, own)
 	if err := w.place.awaitPrune(ctx); err != nil {
 		return err
 	}
+	complete, err := w.place.Backups(ctx)
+	if err != nil {
+		return err
+	}
+	hasSameTime := func(name string) bool { return name != own && TimeOf(name).Equal(TimeOf(own)) }
+	if slices.ContainsFunc(slices.Concat(running, complete), hasSameTime) {
+		return errTimeTaken
+	} else if len(complete) == 0 {
+		return nil
+	}
+	w.findAhead(complete)
 	return w.readPrevious(ctx)
 }
 
@@ -92,11 +118,6 @@ func (w *Writer) checkMarker(ctx context.Context, marker string) error {
 }
 
 func (w *Writer) readPrevious(ctx context.Context) error {
-	all, err := w.place.Backups(ctx)
-	if err != nil || len(all) == 0 {
-		return err
-	}
-	w.findAhead(all)
 	x, err := w.place.latestFilled(ctx)
 	if err != nil || x == nil { // a backup needs no other
 		return ctx.Err()
