@@ -57,6 +57,7 @@
 // A worker owns its batches, its evaluators and its sinkWorker, so the inner loops share and lock
 // nothing. A sink copies what it retains, or refers to its arrays. So only some sinks get arrays
 // that are Reused (see [lending]), and they must copy each string that is Borrowed to keep it.
+// The strings that leave a partition of a spill are Borrowed, since its memory is released next.
 // Every loop over batches checks the context, so that a query ends within a few milliseconds after
 // it was cancelled. An operator reserves from the [Memory] budget before it allocates memory that
 // grows with the data. If that is refused, a sort, aggregate, join or window spills to disk

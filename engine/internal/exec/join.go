@@ -27,9 +27,7 @@ func (q *query) join(n *plan.Join, s sink) error {
 	if x, ok := build.(*plan.Exchange); ok && q.opt.Inputs[x] != nil {
 		j.Reserved = q.opt.Inputs[x].InMemory()
 	}
-	if q.depth(n) > 0 { // a spool keeps the dictionaries of several partitions, outside the budget
-		j.CodedText = min(j.CodedText, q.opt.Memory.limit/64)
-	}
+	j.IsPartition = q.disk != nil && (q.depth(n) > 0 || q.isPass(n))
 	if kept != nil {
 		if kept.join != nil {
 			j.Inherit(kept.join)

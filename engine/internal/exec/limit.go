@@ -32,7 +32,9 @@ func (q *query) limit(n *plan.Limit, s sink) error {
 		}
 	}
 	q.opt.Stats.alias(in, n.Input)
-	return q.feed(in, q.observe(in, n, newOrdered(q, n.Limit, offset, s)))
+	rows := newOrdered(q, n.Limit, offset, s)
+	rows.borrows = true
+	return q.feed(in, q.observe(in, n, rows))
 }
 
 // distinctPrefix returns a, a large DISTINCT, over so few of its first rows that trying it costs

@@ -20,6 +20,7 @@ type ordered struct {
 	job           *schedule.Job
 	down          sink
 	detach        func(*vector.Batch) *vector.Batch
+	borrows       bool   // down may keep a few strings of a batch that detach has copied
 	text          int64  // see Memory.BatchBytes
 	window        uint64 // number of morsels that a worker may be ahead
 	want          int64  // number of rows of a morsel that can be needed
@@ -221,6 +222,9 @@ func (o *ordered) passRows(seq uint64, h held) error {
 		}
 		if to-from < n {
 			b.Select(vector.Range(int(from), int(to)))
+		}
+		if o.borrows {
+			b.MarkBorrowed()
 		}
 		b.Seq, b.Stop = seq, o.ctx.Err
 		if err := o.worker0.push(b); errors.Is(err, errEnough) {

@@ -122,7 +122,7 @@ func (w *sortWorker) add(b *vector.Batch) error {
 		if err != nil {
 			return err
 		}
-		keys[i] = v.Clone()
+		keys[i] = v.Copy()
 	}
 	w.keepCandidates(b, keys)
 	n := w.rows.add(b, keys)

@@ -181,13 +181,12 @@ func (p *sortPart) pick(sel []int32) sortPart {
 			b.Select(sel)
 			out.vecs[i] = b.Take(0)
 		} else {
-			out.vecs[i].Gather(p.vecs[i], sel)
+			out.vecs[i] = p.vecs[i].Pick(sel)
 		}
 	}
 	for i, k := range p.keys {
 		if k != nil {
-			out.keys[i] = &vector.Vec{}
-			out.keys[i].Gather(k, sel)
+			out.keys[i] = k.Pick(sel)
 		}
 	}
 	return out

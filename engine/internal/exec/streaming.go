@@ -204,6 +204,7 @@ func (c *countSink) note(err error) error {
 type seqSink struct {
 	down    sink
 	base    uint64
+	borrows bool         // the strings belong to operators that end before down does
 	workers []sinkWorker // cached, since down may be asked only once for each worker
 }
 
@@ -227,6 +228,9 @@ type seqWorker struct {
 
 func (s *seqWorker) push(b *vector.Batch) error {
 	b.Seq += s.u.base
+	if s.u.borrows {
+		b.MarkBorrowed()
+	}
 	return s.sinkWorker.push(b)
 }
 

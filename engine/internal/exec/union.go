@@ -1,6 +1,9 @@
 package exec
 
-import "github.com/eau2db/eau2/engine/internal/plan"
+import (
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
+)
 
 // union runs the inputs one after the other. observed says that their rows count for n.
 func (q *query) union(n *plan.Union, s sink, observed bool) error {
@@ -34,7 +37,8 @@ func (q *query) newConcatenation(s sink) *concatenation {
 	return c
 }
 
-// add runs a plan. Its rows count as input of the operator to, unless that is nil.
+// add runs a plan. Its rows count as input of the operator to, unless that is nil, as for
+// the partitions of a spill. What the plan keeps in memory is released before the next one runs.
 func (c *concatenation) add(in, to plan.Node) error {
 	if c.q.awaitReader != nil {
 		if err := c.q.awaitReader(); err != nil {
@@ -42,6 +46,7 @@ func (c *concatenation) add(in, to plan.Node) error {
 		}
 	}
 	c.next()
+	c.sink.borrows = to == nil || optimize.HoldsRows(in)
 	counted := &countSink{sink: c.sink}
 	if to != nil {
 		counted.sink = c.q.observe(in, to, c.sink)

@@ -48,7 +48,8 @@ type Updater struct {
 type chunkUpdate struct {
 	rows    int
 	parts   []updatePart
-	bytes   int64
+	bytes   int64 // of its values
+	kept    int64 // of the batches that the parts refer to, with the values of other chunks
 	patched bool
 }
 
@@ -122,7 +123,7 @@ func (u *Updater) Add(ctx context.Context, ids *vector.Vec, values []*vector.Vec
 	}
 	u.waiting += bytes
 	if u.waiting > min(memory.Limit()/4, maxWaiting) {
-		if last >= 0 && u.chunks[last].bytes > u.waiting/2 {
+		if last >= 0 && u.chunks[last].kept > u.waiting/2 {
 			last = -1
 		}
 		return u.flush(ctx, last) // a scan may have further rows of that one
@@ -148,6 +149,7 @@ func (u *Updater) assign(ids *vector.Vec, values []*vector.Vec, bytes int64) (ch
 			c.parts[last].sel = append(c.parts[last].sel, all[lo:hi]...)
 		} else {
 			c.parts = append(c.parts, updatePart{b, all[lo:hi:hi]})
+			c.kept += bytes
 		}
 		c.rows += hi - lo
 		c.bytes += bytes * int64(hi-lo) / int64(len(all))
@@ -184,7 +186,7 @@ func (u *Updater) flush(ctx context.Context, except int) error {
 	left := int64(0)
 	for chunk, c := range u.chunks {
 		if chunk == except {
-			left = c.bytes
+			left = c.kept
 		} else if c.rows > 0 {
 			due = append(due, chunk)
 		}

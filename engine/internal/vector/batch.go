@@ -45,6 +45,7 @@ type Batch struct {
 	source []uint8         // each column's index in rows; nil if all share one selection
 	rows   []selection     // never empty
 	fresh  bool            // nobody else uses the vectors
+	fits   bool            // InParts has found that a copy of the strings fits the budget
 
 	// Hold sets these to the results of TextBounds and Bytes.
 	textBounds []int64
@@ -523,7 +524,11 @@ func (b *Batch) Take(i int) *Vec {
 	if stored && b.arrays[i].Layout == column.UUIDs { // the text was formatted for just these rows
 		return v
 	}
-	if stored && b.rows[b.sourceOf(i)].rows != nil || !stored && !v.Const && v.TextLen() <= maxCopied {
+	copies := !v.Const && (b.fits || v.TextLen() <= maxCopied)
+	if stored {
+		copies = b.rows[b.sourceOf(i)].rows != nil
+	}
+	if copies {
 		ownStrings(v.Str)
 		v.Borrowed = false
 	}

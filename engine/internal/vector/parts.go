@@ -1,6 +1,10 @@
 package vector
 
-import "github.com/eau2db/eau2/column"
+import (
+	"math"
+
+	"github.com/eau2db/eau2/column"
+)
 
 // A batch refers to its strings and lists, so one of a few kilobytes may stand for gigabytes, as
 // when a join repeats a long text. Whoever copies rows therefore takes them in parts.
@@ -17,11 +21,15 @@ func (b *Batch) InPlainParts(bytes int64, f func(*Batch) error) error {
 }
 
 func (b *Batch) inParts(measure func(*Batch) int64, bytes int64, f func(*Batch) error) error {
-	if b.n <= 1 {
-		return f(b)
+	text := int64(0)
+	if b.n > 1 {
+		text = measure(b)
 	}
-	text := measure(b)
-	if text <= bytes {
+	if b.n <= 1 || text <= bytes {
+		if !b.fresh { // f may hand a fresh one to another goroutine, and copies nothing of it
+			b.fits = bytes < math.MaxInt64
+			defer func() { b.fits = false }()
+		}
 		return f(b)
 	}
 	rows := max(int(float64(b.n)*float64(bytes)/float64(text)), 1)

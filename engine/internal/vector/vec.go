@@ -43,8 +43,9 @@ type Vec struct {
 	// Tolerant says that a function may make a row NULL in place of an error. Reset keeps it.
 	Tolerant bool
 
-	// Borrowed means that the strings may be substrings of the text of a Transient array. A few of
-	// them would keep all of it from being freed, so whoever keeps some must copy them.
+	// Borrowed means that the strings may be substrings of a larger text, such as that of a Transient
+	// array or of a partition of a spill. A few of them would keep all of it from being freed, so
+	// whoever keeps some must copy them.
 	Borrowed bool
 
 	Stop   func() error // copied from the batch for which a function computes this vector
@@ -316,7 +317,9 @@ func (v *Vec) Gather(src *Vec, sel []int32) {
 			kernel.Gather(v.Str, src.Str, sel)
 		}
 	}
-	v.Const, v.Borrowed = src.Const, src.Borrowed
+	v.Const = src.Const
+	sharesBlocks := src.made > 0 && v.hasPlainStrings() && src.isSparse(sel) // with the other rows
+	v.Borrowed = src.Borrowed || sharesBlocks
 	if src.Times != nil {
 		v.Times = src.Times.gather(sel)
 	}

@@ -87,6 +87,9 @@ func (j *Join) reserveWidened(all []*vector.Batch) (narrow int64, err error) {
 // matches.
 const maxDictRows = 1 << 18
 
+// maxDictText is the most text of a build column that gets a dictionary.
+const maxDictText = 64 * maxDictRows
+
 // hasUUIDs reports whether the first of some batches has the bytes of UUIDs in a column.
 func hasUUIDs(all []*vector.Batch, col int) (ok bool) {
 	if len(all) > 0 {
@@ -101,7 +104,8 @@ func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
 	fields := build.Fields()
 	arrays, vecs := make([]*column.Array, len(fields)), make([]*vector.Vec, len(fields))
 	wantsCodes := sync.OnceValue(func() bool {
-		return n > 0 && n <= maxDictRows && optimize.Rows(j.node) >= 3*float64(n)
+		isSmall := n > 0 && n <= maxDictRows
+		return isSmall && !j.IsPartition && optimize.Rows(j.node) >= 3*float64(n)
 	})
 	gather := func(ctx context.Context, _, i int) (err error) {
 		if arrays[i] = vector.GatherNested(all, i); arrays[i] != nil {
@@ -113,7 +117,7 @@ func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
 			}
 		}
 		arrays[i], vecs[i], err = vector.Gather(all, i, fields[i].Type, ctx.Err)
-		if vecs[i] != nil && wantsCodes() && vecs[i].TextLen() <= j.CodedText {
+		if vecs[i] != nil && wantsCodes() && vecs[i].TextLen() <= maxDictText {
 			arrays[i], vecs[i] = vecs[i].Coded(), nil // cheaper to pass on, and to group by
 		}
 		return err

@@ -24,8 +24,9 @@ type Join struct {
 	Interleave bool
 	// Reserved says that the build batches refer to rows whose memory the caller has reserved.
 	Reserved bool
-	// CodedText is the most text of a build column that gets a dictionary.
-	CodedText int64
+	// IsPartition says that the join is one of many of a spill. It makes no dictionaries then,
+	// because a single row that a later operator keeps would keep one, outside the budget.
+	IsPartition bool
 
 	node        *plan.Join
 	threads     int
@@ -57,7 +58,7 @@ func (j *Join) IsNestedLoop() bool {
 // New returns a Join that takes its memory from budget, which may be nil.
 func New(n *plan.Join, threads int, budget column.Budget) *Join {
 	j := &Join{node: n, threads: threads, memory: budget, builders: make([]builder, threads)}
-	j.probers, j.CodedText = make([]*Prober, threads), 64*maxDictRows
+	j.probers = make([]*Prober, threads)
 	keys, residual := n.Keys()
 	if len(keys) > 0 {
 		j.prepareKeys(keys)
