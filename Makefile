@@ -28,7 +28,8 @@ RELEASES  ?= 376bff11 7a2b02c6 4e2b92c8 bfda4836 7739519a
 COLD = github.com/minio/minio-go/... github.com/modelcontextprotocol/... github.com/google/jsonschema-go/... \
 	github.com/prometheus/... github.com/miekg/dns/... github.com/spf13/... github.com/tinylib/... \
 	github.com/segmentio/... github.com/chzyer/... github.com/jackc/pgx/v5/pgtype \
-	github.com/apache/arrow-go/v18/arrow/compute/... github.com/apache/arrow-go/v18/parquet/... github.com/apache/thrift/...
+	github.com/apache/arrow-go/v18/arrow/compute/... github.com/apache/arrow-go/v18/parquet/... github.com/apache/thrift/... \
+	github.com/twmb/avro/... github.com/hashicorp/... google.golang.org/protobuf/...
 TAGS = grpcnotrace,arrow_json_stdlib
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -tags=$(TAGS) -gcflags=all=-dwarf=false -ldflags=-w \
 	$(COLD:%='-gcflags=%=-dwarf=false -l') '-toolexec=env GOGC=off GOMEMLIMIT=1GiB'

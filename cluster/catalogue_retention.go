@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -151,7 +152,7 @@ func (n *Node) retainedTables() (ids []string, kept []*prepared) {
 	n.retention.mu.Lock()
 	all := slices.Collect(maps.Values(n.retention.all))
 	n.retention.mu.Unlock()
-	slices.SortFunc(all, func(a, b retired) int { return cmp.Compare(a.number, b.number) })
+	sorting.Sort(all, func(a, b retired) int { return cmp.Compare(a.number, b.number) })
 	n.mu.RLock()
 	defer n.mu.RUnlock()
 	for _, r := range all {

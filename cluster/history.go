@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
@@ -49,7 +50,7 @@ func (m Snapshot) Versions(name string) (all timetravel.Timeline) {
 	if inherited {
 		all = slices.DeleteFunc(all, func(v timetravel.Version) bool { return v.Name != name })
 	}
-	slices.SortFunc(all, func(a, b timetravel.Version) int {
+	sorting.Sort(all, func(a, b timetravel.Version) int {
 		return cmp.Or(a.Time.Compare(b.Time), strings.Compare(a.Name, b.Name))
 	})
 	return all

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -133,7 +134,7 @@ func (n *Node) knownClocks(since time.Time) clockComparison {
 			c.voters = append(c.voters, t)
 		}
 	}
-	slices.SortFunc(c.voters, time.Time.Compare)
+	sorting.Sort(c.voters, time.Time.Compare)
 	return c
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -94,7 +95,7 @@ func (n *Node) Health(ctx context.Context) (Health, error) {
 	for _, gone := range slices.DeleteFunc(changed, func(t loggedEntry) bool { return storage.HasValues(t.entry) }) {
 		h.Tables = slices.DeleteFunc(h.Tables, func(t TableHealth) bool { return t.Name == gone.name })
 	}
-	slices.SortFunc(h.Tables, func(a, b TableHealth) int { return cmp.Compare(a.Name, b.Name) })
+	sorting.Sort(h.Tables, func(a, b TableHealth) int { return cmp.Compare(a.Name, b.Name) })
 	h.Tables = joinSegments(h.Tables)
 	if h.FewestReplicas == math.MaxInt {
 		h.FewestReplicas = min(n.replicas, len(members))

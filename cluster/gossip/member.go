@@ -18,6 +18,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 // State is the state of a member as this node sees it.
@@ -114,7 +115,7 @@ func parseNode(n *memberlist.Node, own cluster.Protocol) (m Member, clusterID st
 }
 
 func sortMembers(members []Member) {
-	slices.SortFunc(members, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
+	sorting.Sort(members, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
 }
 
 // members has all known nodes, this one included.

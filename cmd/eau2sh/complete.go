@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
 
@@ -329,7 +330,7 @@ func (c *collector) addFunctions(functions []engine.FunctionInfo) {
 
 // sorted returns the candidates in order, each once.
 func (c *collector) sorted() []candidate {
-	slices.SortStableFunc(c.found, func(a, b candidate) int { return strings.Compare(a.text, b.text) })
+	sorting.Stable(c.found, func(a, b candidate) int { return strings.Compare(a.text, b.text) })
 	return slices.CompactFunc(c.found, func(a, b candidate) bool { return a.text == b.text })
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 // A table is drawn in batches. A batch ends at batchRows rows, or when its cells have batchBytes
@@ -286,7 +287,7 @@ func (g *grid) choosePreferred(all []gridColumn, takes func(i int) bool) []gridC
 			chosen = append(chosen, all[i])
 		}
 	}
-	slices.SortFunc(chosen, func(a, b gridColumn) int { return a.index - b.index })
+	sorting.Sort(chosen, func(a, b gridColumn) int { return a.index - b.index })
 	return append(chosen, gridColumn{gap, 1})
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
@@ -50,7 +51,7 @@ func (h *History) Surplus(limit, spared int) map[uint64]bool {
 	}
 	all[len(all)-1].stays = true
 	others := slices.DeleteFunc(all[min(spared, len(all)):], func(c candidate) bool { return c.stays })
-	slices.SortFunc(others, func(a, b candidate) int {
+	sorting.Sort(others, func(a, b candidate) int {
 		return cmp.Or(cmp.Compare(a.weight, b.weight),
 			cmp.Compare(bits.Reverse64(b.Number-1), bits.Reverse64(a.Number-1)))
 	})

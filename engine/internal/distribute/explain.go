@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/distribute/fragment"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 // nodeTotal adds up the parts of a fragment that one node ran.
@@ -52,7 +53,7 @@ func totalsOf(parts []doneUnit) []nodeTotal {
 		s.rows += p.rows
 		s.bytes += p.bytes
 	}
-	slices.SortFunc(all, func(a, b nodeTotal) int { return strings.Compare(a.node, b.node) })
+	sorting.Sort(all, func(a, b nodeTotal) int { return strings.Compare(a.node, b.node) })
 	return all
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 // maxSlowdown is the most that a node's share is divided by.
@@ -73,7 +74,7 @@ func (s *speeds) record(parts []timing, used slowdowns) {
 		return
 	}
 	perRow := func(p timing) float64 { return float64(p.took) / float64(p.read) }
-	slices.SortFunc(parts, func(a, b timing) int { return cmp.Compare(perRow(a), perRow(b)) })
+	sorting.Sort(parts, func(a, b timing) int { return cmp.Compare(perRow(a), perRow(b)) })
 	typical := parts[(len(parts)-1)/2]
 	s.mu.Lock()
 	defer s.mu.Unlock()

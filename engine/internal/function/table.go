@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 // classes lists the functions of SQL, in the order of SHOW FUNCTIONS.
@@ -86,7 +88,7 @@ func index(classes [][]*Func) ([]*Func, map[string]*Func) {
 	for _, class := range classes {
 		class = slices.Clone(class)
 		if class[0].Class != "operator" {
-			slices.SortFunc(class, byNames)
+			sorting.Sort(class, byNames)
 		}
 		for _, f := range class {
 			all = append(all, f)

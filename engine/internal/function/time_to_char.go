@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/types/calendar"
 	"github.com/eau2db/eau2/internal/types/times"
@@ -37,7 +38,7 @@ type timePattern struct {
 // timePatterns returns all patterns, the longer ones first.
 var timePatterns = sync.OnceValue(func() []timePattern {
 	all := slices.Concat(clockPatterns(), datePatterns(), wordPatterns())
-	slices.SortStableFunc(all, func(a, b timePattern) int { return len(b.name) - len(a.name) })
+	sorting.Stable(all, func(a, b timePattern) int { return len(b.name) - len(a.name) })
 	return all
 })
 

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/sor"
@@ -129,7 +130,7 @@ func (c *columnCopy) account(chunk int, found *castChunk) (dropped []int, err er
 	r, first := c.report, c.accounted
 	c.accounted += int64(c.r.ChunkRows(chunk))
 	r.SQL.Add(found.Findings, first)
-	slices.SortStableFunc(found.misfits, func(a, b castMisfit) int { return a.row - b.row })
+	sorting.Stable(found.misfits, func(a, b castMisfit) int { return a.row - b.row })
 	if c.o.OnMismatch == sor.MismatchSkip {
 		found.misfits = slices.CompactFunc(found.misfits, func(a, b castMisfit) bool { return a.row == b.row })
 	}

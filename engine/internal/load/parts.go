@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/distribute"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/types/shapes"
 )
 
@@ -172,7 +173,7 @@ func (s *parts) numberChunks() {
 			}
 		}
 	}
-	slices.SortStableFunc(runs, func(a, b ownedRun) int { return cmp.Compare(a.Position, b.Position) })
+	sorting.Stable(runs, func(a, b ownedRun) int { return cmp.Compare(a.Position, b.Position) })
 	first := 0
 	for _, r := range runs {
 		r.owner.place = binary.AppendUvarint(r.owner.place, uint64(first))

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/sor"
@@ -161,7 +162,7 @@ func (l *rangeLoad) addConformed(s *parts) error {
 	for _, p := range s.all {
 		runs = append(runs, p.result.Runs...)
 	}
-	slices.SortStableFunc(runs, func(a, b chunkRun) int { return cmp.Compare(a.Position, b.Position) })
+	sorting.Stable(runs, func(a, b chunkRun) int { return cmp.Compare(a.Position, b.Position) })
 	for _, r := range runs {
 		if err := l.o.conformer.Add(r.Conformed); err != nil {
 			return err

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
@@ -144,7 +145,7 @@ func (b *binder) pairs(l, r *rel, e *ast.Join, tok int) ([]pair, error) {
 		for at, i := range l.starIndexes() {
 			rank[i] = at + 1
 		}
-		slices.SortFunc(ps, func(x, y pair) int { return cmp.Compare(rank[x.left], rank[y.left]) })
+		sorting.Sort(ps, func(x, y pair) int { return cmp.Compare(rank[x.left], rank[y.left]) })
 		return ps, nil
 	}
 	for _, i := range l.starIndexes() {

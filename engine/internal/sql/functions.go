@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -63,7 +64,7 @@ func Functions() []FunctionInfo {
 	for _, f := range function.Tables.Sorted() {
 		fs = append(fs, FunctionInfo{f.Name, function.User, "FROM " + f.Usage, "a table function of the program"})
 	}
-	slices.SortStableFunc(fs, func(a, b FunctionInfo) int {
+	sorting.Stable(fs, func(a, b FunctionInfo) int {
 		if a.Class != b.Class || a.Class == "operator" {
 			return cmp.Compare(a.Class, b.Class)
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
@@ -75,7 +76,7 @@ func (r *Resolution) sortColumns() {
 		seen[u] = true
 		return repeated
 	})
-	slices.SortStableFunc(r.columns, func(a, b columnUse) int { return cmp.Compare(a.at, b.at) })
+	sorting.Stable(r.columns, func(a, b columnUse) int { return cmp.Compare(a.at, b.at) })
 }
 
 // Uses reports whether the query needs a column of the table or view with a stored name.

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/backup"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
 
@@ -19,7 +20,7 @@ func (s *Session) showBackup(ctx context.Context, st *syntax.ShowBackup) (*Resul
 		return nil, inPlace(st.Place.Name, err)
 	}
 	defer from.Close()
-	slices.SortFunc(from.Objects, func(a, b backup.Object) int {
+	sorting.Sort(from.Objects, func(a, b backup.Object) int {
 		bySchema := cmp.Compare(names.SchemaOf(a.Name), names.SchemaOf(b.Name))
 		return cmp.Or(cmp.Compare(a.Kind(), b.Kind()), bySchema, cmp.Compare(a.Name, b.Name))
 	})

@@ -3,10 +3,10 @@ package statement
 import (
 	"cmp"
 	"context"
-	"slices"
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/pg/pgcatalog"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/system/schedule"
 )
@@ -47,7 +47,7 @@ func (c *Core) activity(ctx context.Context, viewer *Session) (all []pgcatalog.A
 		}
 		all = append(all, a)
 	}
-	slices.SortFunc(all, func(a, b pgcatalog.Activity) int { return cmp.Compare(a.ProcessID, b.ProcessID) })
+	sorting.Sort(all, func(a, b pgcatalog.Activity) int { return cmp.Compare(a.ProcessID, b.ProcessID) })
 	return all
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
@@ -70,7 +71,7 @@ func (s *statement) viewsOn(table string) (all []boundView, _ error) {
 			all = append(all, boundView{d.Object, query, d.String(), r})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b boundView) int { return cmp.Compare(a.Rank(), b.Rank()) })
+	sorting.Stable(all, func(a, b boundView) int { return cmp.Compare(a.Rank(), b.Rank()) })
 	return all, nil
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/feature"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/tables/names"
@@ -54,7 +55,7 @@ func (s *statement) showQueries(st *syntax.ShowQueries) (*Result, error) {
 			shown = append(shown, at)
 		}
 	}
-	slices.SortStableFunc(shown, func(a, b activity.Place) int { return cmp.Compare(all.at(b).Seconds, all.at(a).Seconds) })
+	sorting.Stable(shown, func(a, b activity.Place) int { return cmp.Compare(all.at(b).Seconds, all.at(a).Seconds) })
 	columns, rowOf := queryColumns, all.queryRow
 	if st.All {
 		columns, rowOf = workColumns, all.workRow

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/tables/names"
 	"github.com/eau2db/eau2/internal/tables/timetravel"
@@ -140,7 +141,7 @@ func (s *statement) shownVersions(written string) (timetravel.Timeline, error) {
 	now := s.planner.tables.snapshot()
 	if written == "" {
 		all := now.Versions("")
-		slices.SortStableFunc(all, func(a, b timetravel.Version) int { return cmp.Compare(a.Name, b.Name) })
+		sorting.Stable(all, func(a, b timetravel.Version) int { return cmp.Compare(a.Name, b.Name) })
 		return s.readableVersions("", all)
 	}
 	name, all, err := s.session.timeline(now, written)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/tables/access"
 	"github.com/eau2db/eau2/internal/tables/names"
@@ -71,7 +72,7 @@ func (s *statement) tablesToUndrop(st *syntax.Undrop) (tables []syntax.Ref, _ er
 // droppedTables returns the last version of each dropped table, beginning with the last DROP.
 func droppedTables(now cluster.Snapshot) []timetravel.Version {
 	dropped := slices.DeleteFunc(now.Versions(""), func(v timetravel.Version) bool { return !v.IsDropped() })
-	slices.SortStableFunc(dropped, func(a, b timetravel.Version) int { return b.Until.Compare(a.Until) })
+	sorting.Stable(dropped, func(a, b timetravel.Version) int { return b.Until.Compare(a.Until) })
 	return dropped
 }
 

@@ -5,10 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/sqltext"
 )
 
@@ -186,7 +186,7 @@ func (p *Profiler) frequent(ctx context.Context, st Statistics) (Distribution, e
 		"SELECT x, n FROM (SELECT {x}, COUNT(*) FROM {from} WHERE %s GROUP BY 1 ORDER BY 2 DESC, 1 LIMIT %d) AS f (x, n) ORDER BY %s",
 		where, allValues+1, order))
 	if len(rows) > allValues || d.Kind == "sampled" {
-		slices.SortStableFunc(rows, func(a, b []engine.Value) int { return b[1].Compare(a[1]) })
+		sorting.Stable(rows, func(a, b []engine.Value) int { return b[1].Compare(a[1]) })
 		rows = rows[:min(len(rows), topValues)]
 	} else {
 		d.Kind = "all"

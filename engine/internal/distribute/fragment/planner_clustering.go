@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 // clustering says that nearly each chunk of a scan has its own range of a column. Each node owns
@@ -166,7 +167,7 @@ func (p *planner) readers(scan *plan.Scan, col int) (_ *plan.Placement, copies f
 			}
 		}
 	}
-	slices.SortFunc(edges, func(a, b edge) int { return cmp.Compare(a.at, b.at) })
+	sorting.Sort(edges, func(a, b edge) int { return cmp.Compare(a.at, b.at) })
 	all, open, values := &plan.Placement{Nodes: [][]int{nil}}, make([]int, int(p.nodes)), 0.0
 	var nodes []int
 	for i, e := range edges {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/tables/access"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
@@ -28,7 +29,7 @@ func (c *Catalog) Grants(object string, role *catalog.RoleID) (all []Grant) {
 		all = append(all, c.grantsOn(name)...)
 	}
 	all = slices.DeleteFunc(all, func(g Grant) bool { return !c.countsFor(g.to, role) })
-	slices.SortFunc(all, func(a, b Grant) int {
+	sorting.Sort(all, func(a, b Grant) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name),
 			cmp.Compare(a.Owner, b.Owner), cmp.Compare(a.Grantee, b.Grantee))
 	})

@@ -3,13 +3,13 @@ package syntax
 import (
 	"cmp"
 	"errors"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/files/workbook"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/types/times"
 	"github.com/eau2db/eau2/sor"
@@ -255,7 +255,7 @@ func (s *Tokens) readOptions(t *ast.Source, function string, lo, end int) error 
 	if err != nil {
 		return err
 	}
-	slices.SortFunc(all.SQL.Arguments, func(a, b readoptions.Argument) int { return cmp.Compare(a.Name, b.Name) })
+	sorting.Sort(all.SQL.Arguments, func(a, b readoptions.Argument) int { return cmp.Compare(a.Name, b.Name) })
 	isList := p.raw(lo-2) == "]" // what ends before the comma
 	if isList && all.SQL.UnionByName == readoptions.No {
 		return p.Errorf(all.given["union_by_name"].at, "leave out union_by_name, or write a pattern for the files",
