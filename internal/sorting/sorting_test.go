@@ -12,10 +12,12 @@ func TestTheOrderIsThatOfPackageSlices(t *testing.T) {
 	for _, n := range []int{0, 1, 5, 500} {
 		got := rand.New(rand.NewPCG(1, 2)).Perm(n)
 		want := slices.SortedStableFunc(slices.Values(got), byTens)
-		if Stable(got, byTens); !slices.Equal(got, want) {
+		Stable(got, byTens)
+		if !slices.Equal(got, want) {
 			t.Errorf("Stable gives %v, want %v", got, want)
 		}
-		if Sort(got, cmp.Compare[int]); !slices.Equal(got, slices.Sorted(slices.Values(want))) {
+		Sort(got, cmp.Compare[int])
+		if !slices.Equal(got, slices.Sorted(slices.Values(want))) {
 			t.Errorf("Sort gives %v", got)
 		}
 	}
