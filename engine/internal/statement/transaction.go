@@ -84,15 +84,9 @@ func (t *Transaction) Abort(err error) {
 
 // list adds t to the registry of work, until it ends.
 func (t *Transaction) list(s *Session) {
-	number := t.Number()
+	abort := t.aborter()
 	info := activity.Info{Kind: activity.Transaction, Client: s.Client.described()}
-	info.Abort = func(cause error) {
-		t.mu.Lock()
-		defer t.mu.Unlock()
-		if t.tx != nil && t.Number() == number {
-			t.rollBack(errEndedBy(cause))
-		}
-	}
+	info.Abort = func(cause error) { abort(errEndedBy(cause)) }
 	_, work := s.core.Node.Activity().Begin(context.Background(), info)
 	t.work.Store(work)
 }
@@ -127,14 +121,20 @@ func (t *Transaction) SetIdle(isIdle bool) { t.work.Load().SetIdle(isIdle) }
 
 // abortAfter aborts the open transaction if it has not ended within a time.
 func (t *Transaction) abortAfter(limit time.Duration, err error) {
+	abort := t.aborter()
+	time.AfterFunc(limit, func() { abort(err) })
+}
+
+// aborter returns a function that rolls back the transaction that is open now, unless it has ended.
+func (t *Transaction) aborter() func(next error) {
 	number := t.Number()
-	time.AfterFunc(limit, func() {
+	return func(next error) {
 		t.mu.Lock()
 		defer t.mu.Unlock()
 		if t.tx != nil && t.Number() == number {
-			t.rollBack(err)
+			t.rollBack(next)
 		}
-	})
+	}
 }
 
 // rollBack undoes what has not been committed. Further statements fail with next, unless it is nil.
