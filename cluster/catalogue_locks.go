@@ -18,9 +18,6 @@ import (
 // passes here. node is the id of the manager, or "" if all nodes ask the same one.
 func (n *Node) acquire(ctx context.Context, l locks.Lock, node string, take activity.Take) (release func(), err error) {
 	locks.MustBeInOrder(ctx, l)
-	if activity.Of(ctx) == nil {
-		return take(ctx)
-	}
 	return activity.Acquire(ctx, n.describe(l, node), take)
 }
 

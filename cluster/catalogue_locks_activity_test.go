@@ -64,12 +64,40 @@ func withTx(ctx context.Context, n *Node, lock func(*Tx, context.Context, string
 }
 
 // beginWork lists a statement at n.
-func beginWork(t *testing.T, n *Node, lockTimeout time.Duration) (context.Context, *activity.Work) {
-	return n.activity.Begin(t.Context(), activity.Info{Kind: activity.Statement, Text: "test", LockTimeout: lockTimeout})
+// listedWork is work in the registry of a node.
+type listedWork struct {
+	*activity.Work
+	registry *activity.Registry
+}
+
+// locks returns those that the node lists as held and as awaited by w.
+func (w listedWork) locks() (held, awaited []activity.Lock) {
+	for _, e := range w.registry.List() {
+		if w.registry.Find(e.Number) != w.Work {
+			continue
+		}
+		held = e.Holds
+		if e.AwaitsLock() {
+			awaited = append(awaited, e.Awaits)
+		}
+	}
+	return held, awaited
+}
+
+// excludes reports whether a holder of some locks makes those wait who want another.
+func excludes(held []activity.Lock, wanted activity.Lock) bool {
+	lists := [][]activity.Entry{{{Number: 1, Holds: held}, {Number: 2, Awaits: wanted}}}
+	return len(activity.Blockers(lists)) > 0
+}
+
+func beginWork(t *testing.T, n *Node, lockTimeout time.Duration) (context.Context, listedWork) {
+	info := activity.Info{Kind: activity.Statement, Text: "test", LockTimeout: lockTimeout}
+	ctx, work := n.activity.Begin(t.Context(), info)
+	return ctx, listedWork{work, &n.activity}
 }
 
 // holdSchema calls LockSchema as some work, whose locks end releases.
-func holdSchema(t *testing.T, n *Node) (_ *activity.Work, end func()) {
+func holdSchema(t *testing.T, n *Node) (_ listedWork, end func()) {
 	ctx, work := beginWork(t, n, 0)
 	tx := n.Begin()
 	must(t, tx.LockSchema(ctx, "t"))
@@ -81,28 +109,30 @@ func holdSchema(t *testing.T, n *Node) (_ *activity.Work, end func()) {
 	}
 }
 
-func wantNoLocks(t *testing.T, w *activity.Work) {
+func wantNoLocks(t *testing.T, w listedWork) {
 	t.Helper()
-	if held, awaited := w.Locks(); len(held)+len(awaited) > 0 {
+	held, _ := w.locks()
+	time.Sleep(time.Second) // a shorter wait for a lock would not be listed
+	if _, awaited := w.locks(); len(held)+len(awaited) > 0 {
 		t.Errorf("the work still holds %v, and waits for %v", held, awaited)
 	}
 }
 
 // wantBlocked checks that wait waits for a lock of holder, until it is killed.
-func wantBlocked(t *testing.T, way string, holder *activity.Work, n *Node, wait func(context.Context, *Node) error) {
+func wantBlocked(t *testing.T, way string, holder listedWork, n *Node, wait func(context.Context, *Node) error) {
 	t.Helper()
 	ctx, work := beginWork(t, n, 0)
 	defer work.End()
 	ended := make(chan error)
 	go func() { ended <- wait(ctx, n) }()
 	time.Sleep(time.Minute)
-	held, _ := holder.Locks()
-	own, awaited := work.Locks()
-	if len(awaited) != 1 || awaited[0].Subject != "t" || !slices.ContainsFunc(held, awaited[0].Excludes) {
+	held, _ := holder.locks()
+	own, awaited := work.locks()
+	if len(awaited) != 1 || awaited[0].Subject != "t" || !excludes(held, awaited[0]) {
 		t.Errorf("%s waits for %v, and the other holds %v", way, awaited, held)
 	}
 	for _, l := range own {
-		if slices.ContainsFunc(held, l.Excludes) {
+		if excludes(held, l) {
 			t.Errorf("%s and the other both hold %v", way, l)
 		}
 	}
@@ -150,7 +180,7 @@ func TestWaitsAtTheLeaderAreRecordedAndTimeOut(t *testing.T) {
 			ctx, work := beginWork(t, holder.node, 0)
 			tx, waiter := holder.node.Begin(), m[(i+1)%3].node
 			must(t, tx.Lock(ctx, "t"))
-			if held, _ := work.Locks(); !slices.Contains(held, activity.Lock{Kind: "write", Subject: "t"}) {
+			if held, _ := work.locks(); !slices.Contains(held, activity.Lock{Kind: "write", Subject: "t"}) {
 				t.Errorf("%s holds %v", holder.name, held)
 			}
 			wantBlocked(t, "Lock", work, waiter, waiters["Lock"])
@@ -171,11 +201,11 @@ func TestWriteLocksWithoutAMajorityCountForTheirNodes(t *testing.T) {
 			tx := m[i].node.Begin()
 			defer tx.Rollback()
 			must(t, tx.lockOrBypass(ctx, "t"))
-			held[i], _ = work.Locks()
+			held[i], _ = work.locks()
 			wantBlocked(t, "Replacing", work, m[i].node, waiters["Replacing"])
 		}
 		for _, l := range held[2] {
-			if slices.ContainsFunc(held[1], l.Excludes) {
+			if excludes(held[1], l) {
 				t.Errorf("both sides hold %v", l)
 			}
 		}

@@ -21,7 +21,7 @@ func onlyWork(t *testing.T, n *Node, kind activity.Kind, text string) (_ *activi
 	if len(all) != 1 || all[0].Text != text {
 		t.Fatalf("the node lists %+v, want %s %q", n.activity.List(), kind, text)
 	}
-	holds, _ := all[0].Locks()
+	holds, _ := listedWork{all[0], &n.activity}.locks()
 	for _, l := range holds {
 		held += fmt.Sprint(l.Kind, " ", l.Subject, ";")
 	}

@@ -82,7 +82,7 @@ func (r *Registry) states() (shown []*state) {
 		s.Order = w.job.Ticket().Order
 		if s.AwaitsClient && !s.AwaitsLock() {
 			s.Waited = now.Sub(s.heard).Seconds()
-			s.Stalled = s.stallLimit > 0 && now.Sub(s.heard) >= s.stallLimit
+			s.Stalled = hasStalled(now.Sub(s.heard), s.stallLimit)
 		}
 		shown = append(shown, s)
 	}
@@ -94,10 +94,11 @@ func (r *Registry) states() (shown []*state) {
 func (w *Work) HasStalledWithLocks() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	limit := w.currentStallLimit()
-	isLate := limit > 0 && time.Since(w.heard) >= limit
-	return isLate && len(w.held) > 0 && w.awaitsClient()
+	return len(w.held) > 0 && w.awaitsClient() && hasStalled(time.Since(w.heard), w.currentStallLimit())
 }
+
+// hasStalled reports whether a wait for a client is too long. A limit of 0 allows any.
+func hasStalled(waited, limit time.Duration) bool { return limit > 0 && waited >= limit }
 
 // currentStallLimit returns 0 if w cannot stall now. w.mu must be held.
 func (w *Work) currentStallLimit() time.Duration {

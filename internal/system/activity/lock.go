@@ -18,12 +18,6 @@ type Lock struct {
 	Shared bool   `json:",omitempty"`
 }
 
-// Excludes reports whether a holder of l makes those wait who want other.
-func (l Lock) Excludes(other Lock) bool {
-	same := l.Kind == other.Kind && l.Subject == other.Subject && l.Node == other.Node
-	return same && !(l.Shared && other.Shared)
-}
-
 func (l Lock) exclusive() Lock {
 	l.Shared = false
 	return l
@@ -162,17 +156,4 @@ func (w *Work) Hold(l Lock, release func()) func() {
 		w.mu.Unlock()
 		release()
 	}
-}
-
-// Locks returns the locks that w holds, in any order, and those that it waits for.
-func (w *Work) Locks() (held, awaited []Lock) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for l := range w.held {
-		held = append(held, l)
-	}
-	for _, one := range w.waits {
-		awaited = append(awaited, one.lock)
-	}
-	return held, awaited
 }
