@@ -15,6 +15,7 @@
 //	go run . -only _large/                    tables that are larger than memory
 //	go run . -only ^logs/                     logs that arrive in appends, also beside ClickHouse
 //	go run . -only ^lakehouse                 Iceberg and Delta, beside plain Parquet
+//	go run . -only ^remote/                   files behind a server as slow as S3, beside Polars
 //	go run . -only ^frames                    TPC-H as DataFrames, beside its SQL
 //	go run . -only ^clients/                  many clients at once
 //	go run . -only ^spill/                    queries with half of the memory that they need
@@ -192,6 +193,19 @@
 // In texts/once, each run is a process, and is timed from its start to its end. The peers read the
 // CSV. Polars runs if $EAU2_PYTHON, or else python3, has it; it leaves dates as strings, and its
 // answers are not compared. "At the prompt" is the query on SoR with another statement after it.
+//
+// # Files on S3
+//
+// In remote/s3, a server on loopback answers each request after 30 ms, and sends 80 MB/s on each
+// connection. It serves lineitem and orders of TPC-H: lineitem with DuckDB's small row groups, and
+// with the large ones of pyarrow's defaults; orders as CSV, as SoR, as 100 Parquet files, and as an
+// Iceberg table of 200 files in ten manifests. Without pyarrow, DuckDB writes the large row groups.
+//
+// Each run is a process with two threads, timed by the clock: eau2sh from its start to its end,
+// and Polars from after its import. Polars is found as for texts/once, and the faster of its two
+// engines counts. It reads the CSV in place of SoR, and the data files of the Iceberg table without
+// its metadata, for which it would need PyIceberg. The requests and the bytes are those of the
+// fastest run. eau2 must give the same answer as from local files, and Polars as many rows.
 //
 // # Many threads
 //

@@ -155,7 +155,7 @@ func (o options) bench(ctx context.Context, head, out io.Writer) error {
 	if err := errors.Join(o.small(ctx, out), o.start(ctx, out), o.changes(ctx, out), o.postgres(ctx, out), o.attach(ctx, out)); err != nil {
 		r.failures = append(r.failures, err.Error())
 	}
-	if err := errors.Join(o.lakehouse(ctx, out), o.frames(ctx, out), o.goAPIs(ctx, out)); err != nil {
+	if err := errors.Join(o.lakehouse(ctx, out), o.remote(ctx, out), o.frames(ctx, out), o.goAPIs(ctx, out)); err != nil {
 		r.failures = append(r.failures, err.Error())
 	}
 	if err := errors.Join(s.clients(ctx, out), o.spill(ctx, out), o.texts(ctx, out), o.apps(ctx, out)); err != nil {

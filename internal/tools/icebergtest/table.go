@@ -170,7 +170,7 @@ const manifestSchema = `{"type": "record", "name": "manifest_entry", "fields": [
 	{"name": "data_file", "type": {"type": "record", "name": "file", "fields": [
 		{"name": "content", "type": "int"}, {"name": "file_path", "type": "string"}, {"name": "file_format", "type": "string"},
 		{"name": "partition", "type": {"type": "record", "name": "tuple", "fields": [{"name": "p", "type": ["null", "long"], "field-id": 1000}]}},
-		{"name": "record_count", "type": "long", "default": 0},
+		{"name": "record_count", "type": "long", "default": 0}, {"name": "file_size_in_bytes", "type": "long", "default": 0},
 		{"name": "lower_bounds", "default": [], "type": {"type": "array", "items": {"type": "record", "name": "bound", "fields": [
 			{"name": "key", "type": "int"}, {"name": "value", "type": "bytes"}]}}},
 		{"name": "upper_bounds", "default": [], "type": {"type": "array", "items": "bound"}},
