@@ -88,29 +88,29 @@ type element struct {
 func (t *thrift) element() (e element) {
 	e.group = true
 	converted, scale := -1, 0
-	t.fields(func(id int, kind byte) bool {
-		switch id {
-		case 1:
+	t.fields(idsOf(1, 3, 4), func(field tag) bool {
+		switch field {
+		case intField | 1:
 			e.kind, e.group = physical(t.small()), false
-		case 2:
+		case intField | 2:
 			e.length = t.small()
-		case 3:
+		case intField | 3:
 			e.repetition = t.small()
-		case 4:
+		case binaryField | 4:
 			e.name = string(t.binary())
-		case 5:
+		case intField | 5:
 			if e.children = t.small(); e.children > 0 {
 				e.group = true
 			}
-		case 6:
+		case intField | 6:
 			converted = t.small()
-		case 7:
+		case intField | 7:
 			scale = t.small()
-		case 8:
+		case intField | 8:
 			e.precision = t.small()
-		case 9:
+		case intField | 9:
 			e.id, e.hasID = int32(t.int()), true
-		case 10:
+		case structField | 10:
 			t.logical(&e)
 		default:
 			return false
@@ -149,27 +149,45 @@ func (e *element) fits() bool {
 	return true
 }
 
+// union reads a union of structs. It calls read with the id of its member, as fields does.
+func (t *thrift) union(read func(id int) bool) {
+	t.fields(0, func(field tag) bool { return field.is(structField) && read(field.id()) })
+}
+
+// choice returns the id of the member of a union of empty structs, or 0.
+func (t *thrift) choice() (chosen int) {
+	t.union(func(id int) bool {
+		chosen = id
+		return false
+	})
+	return chosen
+}
+
 // logical reads a LogicalType.
 func (t *thrift) logical(e *element) {
-	t.fields(func(id int, kind byte) bool {
+	t.union(func(id int) bool {
 		e.logical = logical(id)
-		t.fields(func(id int, kind byte) bool {
+		var needed ids
+		switch e.logical {
+		case decimal, timestamp, integer:
+			needed = idsOf(1, 2)
+		case timeOfDay:
+			needed = idsOf(2)
+		}
+		t.fields(needed, func(field tag) bool {
 			switch {
-			case e.logical == decimal && id == 1:
+			case e.logical == decimal && field == intField|1:
 				e.scale = t.small()
-			case e.logical == decimal && id == 2:
+			case e.logical == decimal && field == intField|2:
 				e.precision = t.small()
-			case (e.logical == timeOfDay || e.logical == timestamp) && id == 2:
-				t.fields(func(id int, kind byte) bool {
-					e.unit = 3 * id
-					return false
-				})
-			case e.logical == timestamp && id == 1:
-				e.inUTC = kind == kindTrue
-			case e.logical == integer && id == 1:
+			case (e.logical == timeOfDay || e.logical == timestamp) && field == structField|2:
+				e.unit = 3 * t.choice()
+			case e.logical == timestamp && field == boolField|1:
+				e.inUTC = t.isTrue
+			case e.logical == integer && field == byteField|1:
 				e.bits = int(t.byte())
-			case e.logical == integer && id == 2:
-				e.unsigned = kind == kindFalse
+			case e.logical == integer && field == boolField|2:
+				e.unsigned = !t.isTrue
 			default:
 				return false
 			}
@@ -268,36 +286,36 @@ const (
 	inexact
 )
 
+func exactIf(isExact bool) exactness {
+	if isExact {
+		return exact
+	}
+	return inexact
+}
+
 func readFooter(b []byte) (*footer, error) {
 	t, f := &thrift{b: b}, &footer{}
-	t.fields(func(id int, kind byte) bool {
-		switch id {
-		case 2:
-			t.list(func(byte) { f.schema = append(f.schema, t.element()) })
-		case 4:
+	t.fields(idsOf(2, 4), func(field tag) bool {
+		switch field {
+		case structsField | 2:
+			t.list(func() { f.schema = append(f.schema, t.element()) })
+		case structsField | 4:
 			columns := 0
-			t.list(func(byte) {
+			t.list(func() {
 				g := t.rowGroup(make([]columnChunk, 0, columns))
 				f.groups, columns = append(f.groups, g), len(g.columns)
 			})
-		case 5:
+		case structsField | 5:
 			f.types, f.declared, f.arrow = t.keyValues()
-		case 6:
+		case binaryField | 6:
 			by := string(t.binary())
 			f.quirks = quirksOf(by)
 			if by != creator {
 				f.types, f.declared = nil, nil
 			}
-		case 7:
-			t.list(func(byte) {
-				order := 0
-				t.fields(func(id int, _ byte) bool {
-					order = id
-					return false
-				})
-				f.orders = append(f.orders, order)
-			})
-		case 8:
+		case structsField | 7:
+			t.list(func() { f.orders = append(f.orders, t.choice()) })
+		case structField | 8:
 			f.encrypted = true
 			return false
 		default:
@@ -316,13 +334,14 @@ func readFooter(b []byte) (*footer, error) {
 func (t *thrift) keyValues() (types, declared map[string]string, arrowSchema string) {
 	types, declared = map[string]string{}, map[string]string{}
 	details := map[string]string{}
-	t.list(func(byte) {
+	t.list(func() {
 		var pair [3][]byte
-		t.fields(func(id int, _ byte) bool {
-			if id == 1 || id == 2 {
-				pair[id] = t.binary()
+		t.fields(0, func(field tag) bool {
+			isKnown := field == binaryField|1 || field == binaryField|2
+			if isKnown {
+				pair[field.id()] = t.binary()
 			}
-			return id == 1 || id == 2
+			return isKnown
 		})
 		if name, ok := bytes.CutPrefix(pair[1], []byte(typeKey)); ok {
 			types[string(name)] = string(pair[2])
@@ -344,11 +363,11 @@ func (t *thrift) keyValues() (types, declared map[string]string, arrowSchema str
 
 func (t *thrift) rowGroup(room []columnChunk) rowGroup {
 	g := rowGroup{columns: room}
-	t.fields(func(id int, kind byte) bool {
-		switch id {
-		case 1:
-			t.list(func(byte) { g.columns = append(g.columns, t.columnChunk()) })
-		case 3:
+	t.fields(idsOf(1, 3), func(field tag) bool {
+		switch field {
+		case structsField | 1:
+			t.list(func() { g.columns = append(g.columns, t.columnChunk()) })
+		case intField | 3:
 			g.rows = t.int()
 		default:
 			return false
@@ -360,13 +379,13 @@ func (t *thrift) rowGroup(room []columnChunk) rowGroup {
 
 func (t *thrift) columnChunk() (c columnChunk) {
 	c.stats.nulls = -1
-	t.fields(func(id int, kind byte) bool {
-		switch id {
-		case 1:
+	t.fields(idsOf(3), func(field tag) bool {
+		switch field {
+		case binaryField | 1:
 			c.external = len(t.binary()) > 0
-		case 2:
+		case intField | 2:
 			c.offset = t.int()
-		case 3:
+		case structField | 3:
 			t.columnMeta(&c)
 		default:
 			return false
@@ -377,41 +396,38 @@ func (t *thrift) columnChunk() (c columnChunk) {
 }
 
 func (t *thrift) columnMeta(c *columnChunk) {
-	t.fields(func(id int, kind byte) bool {
-		switch id {
-		case 1:
+	t.fields(idsOf(1, 4, 5, 6, 7, 9), func(field tag) bool {
+		switch field {
+		case intField | 1:
 			c.kind = physical(t.small())
-		case 2:
-			t.list(func(byte) { c.encodings |= 1 << uint64(t.int()) })
-		case 4:
+		case intsField | 2:
+			t.list(func() { c.encodings |= 1 << uint64(t.int()) })
+		case intField | 4:
 			c.codec = codec(t.small())
-		case 5:
+		case intField | 5:
 			c.values = t.int()
-		case 6:
+		case intField | 6:
 			c.plain = t.int()
-		case 7:
+		case intField | 7:
 			c.size = t.int()
-		case 9:
+		case intField | 9:
 			c.data = t.int()
-		case 10:
+		case intField | 10:
 			c.index = t.int()
-		case 11:
+		case intField | 11:
 			c.dict = t.int()
-		case 12:
+		case structField | 12:
 			t.statistics(&c.stats)
-		case 14:
+		case intField | 14:
 			c.bloom = t.int()
-		case 15:
+		case intField | 15:
 			c.bloomSize = t.int()
-		case 16:
-			if kind != kindStruct { // old files have other things here
-				return false
-			}
-			t.fields(func(id int, _ byte) bool {
-				if id == 1 {
+		case structField | 16:
+			t.fields(0, func(field tag) bool {
+				if field == intField|1 {
 					c.text = t.int()
 				}
-				return id == 1
+				return field == intField|1
 			})
 		default:
 			return false
@@ -421,24 +437,24 @@ func (t *thrift) columnMeta(c *columnChunk) {
 }
 
 func (t *thrift) statistics(s *statistics) {
-	t.fields(func(id int, kind byte) bool {
-		switch id {
-		case 1:
+	t.fields(0, func(field tag) bool {
+		switch field {
+		case binaryField | 1:
 			s.oldMax = t.binary()
-		case 2:
+		case binaryField | 2:
 			s.oldMin = t.binary()
-		case 3:
+		case intField | 3:
 			s.nulls = t.int()
-		case 4:
+		case intField | 4:
 			s.distinct = t.int()
-		case 5:
+		case binaryField | 5:
 			s.max = t.binary()
-		case 6:
+		case binaryField | 6:
 			s.min = t.binary()
-		case 7:
-			s.maxExact = exactness(kind) // kindTrue or kindFalse
-		case 8:
-			s.minExact = exactness(kind)
+		case boolField | 7:
+			s.maxExact = exactIf(t.isTrue)
+		case boolField | 8:
+			s.minExact = exactIf(t.isTrue)
 		default:
 			return false
 		}

@@ -43,41 +43,41 @@ type pageHeader struct {
 
 func (t *thrift) pageHeader() (h pageHeader) {
 	h.kind = -1
-	t.fields(func(id int, kind byte) bool {
-		switch id {
-		case 1:
+	t.fields(idsOf(1, 2, 3), func(field tag) bool {
+		switch field {
+		case intField | 1:
 			h.kind = pageKind(t.small())
-		case 2:
+		case intField | 2:
 			h.size = t.small()
-		case 3:
+		case intField | 3:
 			h.packed = t.small()
-		case 4:
+		case intField | 4:
 			h.sum, h.summed = uint32(t.int()), true
-		case 5, 7:
-			t.fields(func(id int, kind byte) bool {
-				switch id {
-				case 1:
+		case structField | 5, structField | 7:
+			t.fields(idsOf(1, 2), func(field tag) bool {
+				switch field {
+				case intField | 1:
 					h.values = t.small()
-				case 2:
+				case intField | 2:
 					h.encoding = encoding(t.small())
 				default:
 					return false
 				}
 				return true
 			})
-		case 8:
-			t.fields(func(id int, kind byte) bool {
-				switch id {
-				case 1:
+		case structField | 8:
+			t.fields(idsOf(1, 4, 5, 6), func(field tag) bool {
+				switch field {
+				case intField | 1:
 					h.values = t.small()
-				case 4:
+				case intField | 4:
 					h.encoding = encoding(t.small())
-				case 5:
+				case intField | 5:
 					h.defs = t.small()
-				case 6:
+				case intField | 6:
 					h.reps = t.small()
-				case 7:
-					h.uncompressed = kind == kindFalse
+				case boolField | 7:
+					h.uncompressed = !t.isTrue
 				default:
 					return false
 				}

@@ -30,6 +30,8 @@ type thrift struct {
 	b     []byte // the unread input
 	depth int
 	bad   bool
+	// isTrue is the value of the current field if that is a boolField: it has no bytes of its own.
+	isTrue bool
 }
 
 func (t *thrift) fail() {
@@ -83,41 +85,116 @@ func (t *thrift) binary() []byte {
 	return b
 }
 
-// fields reads a struct. It calls read for each field; read must read the value, or return false.
-func (t *thrift) fields(read func(id int, kind byte) bool) {
-	if t.depth++; t.depth > maxThriftDepth {
-		t.fail()
+// A tag is the type of a field and its id, as in intField | 3. A reader that switches on tags skips
+// a field of an unexpected type like an unknown one, as Thrift's own readers do.
+type tag int
+
+// The types of tags. Integers of all widths have one encoding, and so have lists and sets.
+const (
+	otherField tag = iota << 16
+	boolField
+	byteField
+	intField
+	binaryField
+	structField
+	intsField    // a list of integers
+	structsField // a list of structs, or an empty list, for which writers state any type
+)
+
+func (g tag) id() int       { return int(uint16(g)) }
+func (g tag) is(t tag) bool { return g>>16 == t>>16 }
+
+// typeOf returns the type of the tag for the next value, which has a kind.
+func (t *thrift) typeOf(kind byte) tag {
+	switch kind {
+	case kindTrue, kindFalse:
+		return boolField
+	case kindByte:
+		return byteField
+	case kindI16, kindI32, kindI64:
+		return intField
+	case kindBinary:
+		return binaryField
+	case kindStruct:
+		return structField
+	case kindList, kindSet:
+		ahead := *t
+		switch n, element := ahead.listHeader(); {
+		case n == 0, element == kindStruct:
+			return structsField
+		case element >= kindI16 && element <= kindI64:
+			return intsField
+		}
 	}
-	id := 0
+	return otherField
+}
+
+// ids is a set of the ids of fields below 64.
+type ids uint64
+
+func idsOf(all ...int) (set ids) {
+	for _, id := range all {
+		set |= 1 << id
+	}
+	return set
+}
+
+// fields reads a struct. It calls read for each field; read must read the value, or return false.
+// It fails if a needed field is there only with another type, since its zero value would be taken
+// for what the file says.
+func (t *thrift) fields(needed ids, read func(tag) bool) {
+	t.enter()
+	var id int16
+	var taken, skipped ids
 	for !t.bad {
 		head := t.byte()
 		if head == 0 {
 			break
 		}
-		if delta := int(head >> 4); delta > 0 {
+		if delta := int16(head >> 4); delta > 0 {
 			id += delta
 		} else {
-			id = int(t.int())
+			id = int16(t.int())
 		}
-		if kind := head & 15; !read(id, kind) {
+		kind, bit := head&15, ids(1)<<uint16(id)
+		t.isTrue = kind == kindTrue
+		field := t.typeOf(kind) | tag(uint16(id))
+		if read(field) {
+			taken |= bit
+		} else {
+			skipped |= bit
 			t.skip(kind)
 		}
+	}
+	if needed&skipped&^taken != 0 {
+		t.fail()
 	}
 	t.depth--
 }
 
-// list reads a list, and calls read for each element.
-func (t *thrift) list(read func(kind byte)) {
+// enter begins a value that has others within.
+func (t *thrift) enter() {
+	if t.depth++; t.depth > maxThriftDepth {
+		t.fail()
+	}
+}
+
+// listHeader returns the number of the elements of a list, and their kind.
+func (t *thrift) listHeader() (n uint64, kind byte) {
 	head := t.byte()
-	n := uint64(head >> 4)
-	if n == 15 {
+	if n = uint64(head >> 4); n == 15 {
 		n = t.uint()
 	}
 	if n > uint64(len(t.b)) { // each element has at least one byte
 		t.fail()
 	}
-	for ; n > 0 && !t.bad; n-- {
-		read(head & 15)
+	return n, head & 15
+}
+
+// list reads a list, and calls read for each element.
+func (t *thrift) list(read func()) {
+	for n, _ := t.listHeader(); n > 0 && !t.bad; n-- {
+		read()
 	}
 }
 
@@ -135,7 +212,9 @@ func (t *thrift) skip(kind byte) {
 	case kindBinary:
 		t.binary()
 	case kindList, kindSet:
-		t.list(t.skipElement)
+		for n, element := t.listHeader(); n > 0 && !t.bad; n-- {
+			t.skipElement(element)
+		}
 	case kindMap:
 		n := t.uint()
 		if n == 0 {
@@ -147,7 +226,7 @@ func (t *thrift) skip(kind byte) {
 			t.skipElement(kinds & 15)
 		}
 	case kindStruct:
-		t.fields(func(int, byte) bool { return false })
+		t.fields(0, func(tag) bool { return false })
 	default:
 		t.fail()
 	}
@@ -158,7 +237,9 @@ func (t *thrift) skipElement(kind byte) {
 	if kind == kindTrue || kind == kindFalse {
 		kind = kindByte
 	}
+	t.enter()
 	t.skip(kind)
+	t.depth--
 }
 
 func (t *thrift) drop(n int) {
