@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/internal/files/fileformat"
+	"github.com/eau2db/eau2/internal/files/filepool"
 	"github.com/eau2db/eau2/internal/files/fileset"
 	"github.com/eau2db/eau2/internal/files/objstore"
 )
@@ -28,6 +29,8 @@ type Input struct {
 	limit  int      // see Shorten
 	sheet  *sheet   // the source of the text, if the file is a workbook
 	close  func() error
+	pooled *filepool.File // the local file, or nil
+	copies *copies        // nil until sharedCopies is called
 
 	unpacked bool // Unpack has nothing more to do
 }
@@ -45,20 +48,22 @@ type opener func(ctx context.Context, read *atomic.Int64) (io.ReadCloser, error)
 //	report, dicts, err := in.Read(ctx, opts, emit)
 func Open(path string) (*Input, error) { return OpenFiles(path, Files(path)) }
 
-// openOne opens a single file.
-func openOne(path string) (*Input, error) {
+// openOne opens a single file, which becomes one of set if it is a regular file.
+func openOne(path string, set *filepool.Set) (*Input, error) {
 	if found := objstore.Found(path); found != nil {
 		return (&Input{name: objstore.Name(path), close: func() error { return nil }}).reading(found[0].Open()), nil
 	}
 	f, name := os.Stdin, "standard input"
-	if path != "-" {
+	if path == "-" {
+		set = nil
+	} else {
 		name = path
 		var err error
 		if f, err = openFile(path); err != nil {
 			return nil, fileset.OpenError(path, err)
 		}
 	}
-	in, err := fromFile(name, f)
+	in, err := fromFile(name, f, set)
 	if err != nil {
 		if path != "-" {
 			f.Close()
@@ -81,15 +86,16 @@ func openFile(path string) (*os.File, error) {
 // fails. The name is for messages, and its extension says how the file is compressed. A pipe should
 // be opened with ReadFlags: otherwise opening it waits for a writer, and cannot be cancelled.
 func FromFile(name string, f *os.File) (*Input, error) {
-	in, err := fromFile(name, f)
+	in, err := fromFile(name, f, nil)
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
 	return in, nil
 }
 
-// fromFile returns an Input for an open file, which the Input then owns.
-func fromFile(name string, f *os.File) (*Input, error) {
+// fromFile returns an Input for an open file, which the Input then owns. set is nil if the file
+// must not be opened again by its path.
+func fromFile(name string, f *os.File, set *filepool.Set) (*Input, error) {
 	info, err := f.Stat()
 	if err != nil {
 		return nil, fmt.Errorf("open: %w", err)
@@ -108,7 +114,14 @@ func fromFile(name string, f *os.File) (*Input, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open %s: %w", name, err)
 	}
-	return in.reading(io.NewSectionReader(f, start, max(info.Size()-start, 0))), nil
+	if set == nil {
+		return in.reading(io.NewSectionReader(f, start, max(info.Size()-start, 0))), nil
+	}
+	if in.pooled, err = set.Add(f); err != nil {
+		return nil, fmt.Errorf("open: %w", err)
+	}
+	in.close = in.pooled.Close
+	return in.reading(io.NewSectionReader(in.pooled, start, max(in.pooled.Size()-start, 0))), nil
 }
 
 // reading makes in read a file that may be compressed, and returns in.

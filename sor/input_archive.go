@@ -157,7 +157,9 @@ func (in *Input) contents(ctx context.Context, o *Options) ([]*Input, error) {
 		if m.err != nil {
 			return nil, fmt.Errorf("%q in it %w: unpack the archive with another program", m.name, m.err)
 		}
-		files = append(files, m.input(in.name+"/"+m.name))
+		f := m.input(in.name + "/" + m.name)
+		f.copies = in.sharedCopies()
+		files = append(files, f)
 	}
 	return files, nil
 }

@@ -71,29 +71,35 @@ func (in *Input) Content(ctx context.Context, temp string) (Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	closeInput := in.close
-	f, err := tempfile.SpaceOf(ctx, temp).CreateTemp()
-	if err != nil {
+	var size int64
+	var unwritten []byte
+	var readErr error
+	text, err := in.sharedCopies().add(ctx, temp, func(w io.Writer) error {
+		for block := make([]byte, spoolBlock); readErr == nil; {
+			var n int
+			n, readErr = r.Read(block)
+			if _, err := w.Write(block[:n]); err != nil {
+				unwritten = block[:n]
+				return err
+			}
+			size += int64(n)
+		}
+		return nil
+	})
+	switch {
+	case readErr != nil && !errors.Is(readErr, io.EOF):
+		r.Close()
+		return nil, readErr
+	case text == nil:
 		in.resume(r, r)
 		return nil, &tempfile.WriteError{Err: err}
-	}
-	in.close = func() error { return errors.Join(closeInput(), f.Close()) }
-	var size int64
-	for block := make([]byte, spoolBlock); err == nil; {
-		var n int
-		n, err = r.Read(block)
-		if _, failure := f.Write(block[:n]); failure != nil && (err == nil || errors.Is(err, io.EOF)) {
-			in.resume(io.MultiReader(io.NewSectionReader(f, 0, size), bytes.NewReader(block[:n]), r), r)
-			return nil, &tempfile.WriteError{Err: failure}
-		}
-		size += int64(n)
+	case err != nil:
+		in.resume(io.MultiReader(io.LimitReader(text, size), bytes.NewReader(unwritten), r), r)
+		return nil, &tempfile.WriteError{Err: err}
 	}
 	r.Close()
-	if !errors.Is(err, io.EOF) {
-		return nil, err
-	}
-	in.source = io.NewSectionReader(f, 0, size)
-	return in.source, nil
+	in.source = text
+	return text, nil
 }
 
 // resume makes text the stream of an input of which a part has been read. rest is the old stream.

@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"slices"
 
 	"github.com/eau2db/eau2/internal/files/fileformat"
+	"github.com/eau2db/eau2/internal/files/filepool"
 	"github.com/eau2db/eau2/internal/files/fileset"
 	"github.com/eau2db/eau2/internal/files/objstore"
 )
@@ -40,11 +42,12 @@ func errNoFiles(path string) error {
 
 // OpenFiles opens some of the files that a path stands for, as Open does.
 func OpenFiles(path string, paths []string) (*Input, error) {
+	set := filepool.NewSet(len(paths))
 	switch len(paths) {
 	case 0:
 		return nil, errNoFiles(path)
 	case 1:
-		return openOne(paths[0])
+		return openOne(paths[0], set)
 	}
 	in := &Input{name: objstore.Name(path), again: true}
 	in.close = func() (err error) {
@@ -55,12 +58,20 @@ func OpenFiles(path string, paths []string) (*Input, error) {
 	}
 	objstore.Prefetch(paths)
 	for _, p := range paths {
-		f, err := openOne(p)
+		f, err := openOne(p, set)
 		if err != nil {
 			return nil, errors.Join(err, in.Close())
 		}
+		f.copies = in.sharedCopies()
 		in.files = append(in.files, f)
 		in.again = in.again && (f.source != nil || f.again)
 	}
 	return in, nil
+}
+
+// IsUnreadable reports whether a file of the input has changed so that it can no longer be read.
+// That happens only if the process reads more files than it keeps open, which is a quarter of those
+// that the system allows. The others are opened again by their paths.
+func (in *Input) IsUnreadable() bool {
+	return slices.ContainsFunc(in.Files(), func(f *Input) bool { return f.pooled != nil && f.pooled.IsUnreadable() })
 }

@@ -383,7 +383,7 @@ func TestCancelWhileAPipeIsSilent(t *testing.T) {
 	}
 	defer w.Close()
 	defer r.Close()
-	in, err := fromFile("pipe", r)
+	in, err := fromFile("pipe", r, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

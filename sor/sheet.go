@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"io"
 	"slices"
 	"sort"
 
@@ -18,7 +17,6 @@ type sheet struct {
 	file   string
 	o      *Options
 	area   workbook.Range // the range that the caller has chosen
-	text   io.Closer      // the temporary file
 	out    *bufio.Writer
 	packed int64 // size of the workbook
 

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/internal/files/workbook"
-	"github.com/eau2db/eau2/internal/system/tempfile"
 )
 
 // A cell that looks empty, such as that of a formula that gives "", is NULL among dates, as it is
@@ -41,18 +40,14 @@ func (in *Input) clearBlanks(ctx context.Context, o *Options, columns []bool) er
 	if !slices.Contains(columns, true) {
 		return nil
 	}
-	f, err := tempfile.SpaceOf(ctx, o.Temp).CreateTemp()
-	if err != nil {
-		return err
+	old := bufio.NewReader(&interrupted{ctx, &sourceReader{source: in.source}})
+	text, err := in.sharedCopies().add(ctx, o.Temp, func(w io.Writer) error {
+		return copyWithoutBlanks(bufio.NewWriterSize(w, 64<<10), old, columns)
+	})
+	if err == nil {
+		in.source = text
 	}
-	out := bufio.NewWriterSize(f, 64<<10)
-	err = copyWithoutBlanks(out, bufio.NewReader(&interrupted{ctx, &sourceReader{source: in.source}}), columns)
-	if err != nil {
-		return errors.Join(err, f.Close())
-	}
-	old := in.sheet.text
-	in.source, in.sheet.text = io.NewSectionReader(f, 0, f.Size()), f
-	return old.Close()
+	return err
 }
 
 // copyWithoutBlanks is clearBlanks for a text as sheet.write makes it.

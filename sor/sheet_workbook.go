@@ -73,20 +73,18 @@ func (in *Input) convertSheet(ctx context.Context, o *Options) error {
 	case o.CSV.Skip > 0:
 		area.Top = max(area.Top, 1) + min(o.CSV.Skip, workbook.MaxRows)
 	}
-	temp := tempfile.SpaceOf(ctx, o.Temp)
-	f, err := temp.CreateTemp()
-	if err != nil {
-		return err
-	}
-	s := &sheet{file: in.name, o: o, area: area, text: f, out: bufio.NewWriterSize(f, 64<<10), packed: in.source.Size()}
-	closeInput := in.close
-	in.close = func() error { return errors.Join(closeInput(), s.text.Close()) }
-	s.Sheet, err = workbook.Read(ctx, workbook.Request{File: io.NewSectionReader(in.source, 0, s.packed), Sheet: o.Sheet, Memory: o.Memory, Temp: temp}, s.add)
+	s := &sheet{file: in.name, o: o, area: area, packed: in.source.Size()}
+	request := workbook.Request{File: io.NewSectionReader(in.source, 0, s.packed), Sheet: o.Sheet, Memory: o.Memory,
+		Temp: tempfile.SpaceOf(ctx, o.Temp)}
+	text, err := in.sharedCopies().add(ctx, o.Temp, func(w io.Writer) (err error) {
+		s.out = bufio.NewWriterSize(w, 64<<10)
+		if s.Sheet, err = workbook.Read(ctx, request, s.add); err != nil {
+			return err
+		}
+		return s.end()
+	})
 	if err == nil {
-		err = s.end()
-	}
-	if err == nil {
-		in.source, in.sheet, s.out = io.NewSectionReader(f, 0, f.Size()), s, nil
+		in.source, in.sheet, s.out = text, s, nil
 	}
 	return err
 }

@@ -18,6 +18,7 @@ import (
 	"google.golang.org/grpc/keepalive"
 
 	"github.com/eau2db/eau2/internal/optionerr"
+	"github.com/eau2db/eau2/internal/system/machine"
 )
 
 // Options are the options of a Server.
@@ -110,7 +111,7 @@ func New(o Options) (*Server, error) {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	if o.MaxConns == 0 {
-		o.MaxConns = min(maxConns, openFiles()/2)
+		o.MaxConns = min(maxConns, machine.OpenFiles()/2)
 	}
 	s := &Server{
 		opt: o, calls: map[string]CallFunc{}, streams: map[string]StreamFunc{}, puts: map[string]PutFunc{},

@@ -5,6 +5,7 @@ import (
 	"os"
 
 	"github.com/eau2db/eau2/engine/internal/files/input"
+	"github.com/eau2db/eau2/internal/files/filepool"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -22,6 +23,11 @@ func OpenRange(ctx context.Context, q *RangeRequest, f input.Folders) (*sor.Inpu
 
 // ReadLines reads size bytes of a file as lines.
 func ReadLines(ctx context.Context, f *os.File, from int64, size int) error {
-	_, err := new(lineReader).read(ctx, lineRange{f, from, size})
+	file, err := filepool.NewSet(1).Add(f)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	_, err = new(lineReader).read(ctx, lineRange{file, from, size})
 	return err
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/internal/files/filepool"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/system/task"
@@ -28,9 +29,9 @@ func (l *Loader) Lines(ctx context.Context, to Target, paths []string) (rows int
 		return 0, errors.New("load lines: the table needs a name")
 	}
 	var ranges []lineRange
+	set := filepool.NewSet(len(paths))
 	for _, path := range paths {
-		// Do not wait for a pipe: cutLines refuses it.
-		f, err := os.OpenFile(path, sor.ReadFlags, 0)
+		f, err := openRegular(path, set)
 		if err != nil {
 			return 0, err
 		}
@@ -81,22 +82,34 @@ func (l *Loader) Lines(ctx context.Context, to Target, paths []string) (rows int
 
 // lineRange is a range of whole lines in a file.
 type lineRange struct {
-	file *os.File
+	file *filepool.File
 	from int64
 	size int
 }
 
-// cutLines cuts a file into ranges of whole lines. Each has at least size bytes, except the last.
-func cutLines(ctx context.Context, f *os.File, size int64) (ranges []lineRange, err error) {
-	info, err := f.Stat()
+// openRegular opens a file of a set. It refuses a pipe, without waiting for its writer.
+func openRegular(path string, set *filepool.Set) (file *filepool.File, _ error) {
+	f, err := os.OpenFile(path, sor.ReadFlags, 0)
 	if err != nil {
 		return nil, err
 	}
-	if !info.Mode().IsRegular() {
-		return nil, errors.New("not a regular file")
+	info, err := f.Stat()
+	if err == nil && !info.Mode().IsRegular() {
+		err = errors.New("not a regular file")
 	}
+	if err == nil {
+		file, err = set.Add(f)
+	}
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("read %s: %w", path, err), f.Close())
+	}
+	return file, nil
+}
+
+// cutLines cuts a file into ranges of whole lines. Each has at least size bytes, except the last.
+func cutLines(ctx context.Context, f *filepool.File, size int64) (ranges []lineRange, err error) {
 	buf := make([]byte, 4<<10)
-	for from, end := int64(0), info.Size(); from < end; {
+	for from, end := int64(0), f.Size(); from < end; {
 		to := min(from+size, end)
 		for to < end { // look for the end of the line
 			if err := ctx.Err(); err != nil {

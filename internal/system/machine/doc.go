@@ -1,4 +1,4 @@
-// Package machine determines how much memory this process may take.
+// Package machine determines how much memory and how many files this process may take.
 //
 //	budget := machine.Budget()
 package machine

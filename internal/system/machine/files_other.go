@@ -1,6 +1,6 @@
 //go:build !unix
 
-package wire
+package machine
 
-// openFiles returns the number of files and connections that the process may open.
-func openFiles() int { return 1 << 30 }
+// OpenFiles returns the number of files and connections that the process may open.
+func OpenFiles() int { return 1 << 30 }

@@ -178,6 +178,9 @@ func (f *File) Release() error {
 	return f.in.Close()
 }
 
+// IsUnreadable is sor.Input.IsUnreadable for the files.
+func (f *File) IsUnreadable() bool { return f.in.IsUnreadable() }
+
 // HasCache reports whether columns are cached.
 func (f *File) HasCache() bool { return f.cachedBytes.Load() > 0 }
 

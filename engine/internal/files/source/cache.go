@@ -251,10 +251,15 @@ func (c *Cache) columnFile(ctx context.Context, path string, how *sor.Options, t
 	stamp, err := sor.StampOf(stamped)
 	k := &cached{set: set, stamp: stamp, settled: err == nil && stamp.Regular && stamp.Settled()}
 	if k.settled {
-		if t, _, err := c.find(ctx, key, set, stamp, false); err != nil {
+		t, _, err := c.find(ctx, key, set, stamp, false)
+		switch f, _ := t.(*columnfile.File); {
+		case err != nil:
 			return nil, err
-		} else if t != nil {
-			return t.(*columnfile.File), nil
+		case f == nil:
+		case f.IsUnreadable(): // the stamp of a table says nothing about its data files
+			_ = f.Release() // the files were only read
+		default:
+			return f, nil
 		}
 		k.local = localFilesOf(stamped)
 	}
