@@ -43,6 +43,7 @@ func (j *joined) addCSV(ctx context.Context, first *reader, files []*Input) erro
 		own, blank, err := c.sameDialect(ctx, f)
 		var order []int
 		if err == nil && own == nil && !blank {
+			j.haveOneLayout = false
 			own, order, err = c.detect(ctx, f)
 		}
 		if err == nil && !blank {

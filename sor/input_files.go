@@ -29,6 +29,9 @@ type joined struct {
 	// overruled says that the files are not joined as a node of an older release would join them.
 	overruled bool
 
+	format        Format
+	haveOneLayout bool // all files have the header and the dialect of the first, and are no workbooks
+
 	// shifts has for each file of a csvUnion the lines that it has more than its text here.
 	shifts []int64
 
@@ -59,7 +62,8 @@ func (in *Input) concatenate(ctx context.Context, o *Options) (*Input, error) {
 	if err := first.detect(ctx); err != nil {
 		return nil, err
 	}
-	j, l := &joined{}, first.layout
+	l := first.layout
+	j := &joined{format: l.Format, haveOneLayout: o.notes == nil}
 	isUnion := o.SQL.UnionByName == readoptions.Yes && o.notes == nil
 	if l.Format == CSV && (isUnion || o.SQL.Order != nil) {
 		if all, err := in.concatenateUnion(ctx, files, o); all != nil || err != nil {

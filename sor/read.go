@@ -56,6 +56,11 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 		}
 		in = one
 	}
+	if o.SQL.Hooks.FileRows != nil {
+		if err := in.checkAlike(ctx, whole, &given); err != nil {
+			return nil, nil, err
+		}
+	}
 	o.partial = in.part
 	rd := &reader{in: in, o: o, emit: emit, whole: whole, given: given}
 	rd.meter = newMeter(in, &o)
@@ -79,6 +84,11 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 			rd.stopped(context.WithoutCancel(ctx), sheets)
 		}
 		return nil, nil, err
+	}
+	if o.SQL.Hooks.FileRows != nil {
+		if err := rd.passFileRows(); err != nil {
+			return nil, nil, err
+		}
 	}
 	rd.meter.finish()
 	if o.Schema == nil {

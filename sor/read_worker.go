@@ -481,6 +481,7 @@ func (w *worker) row(at int, line []byte) {
 // addFiles adds the values of n rows in the columns that depend on the file. at returns the
 // position of a row in the block.
 func (w *worker) addFiles(n int, at func(row int) int) {
+	w.countFileRows(n, at)
 	if len(w.files) == 0 {
 		return
 	}

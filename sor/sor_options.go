@@ -222,6 +222,7 @@ func (j *joined) addSoR(ctx context.Context, files []*Input, o Options) error {
 				names = l.Names
 			} else {
 				j.addDoubts(f.name, l.Doubts)
+				j.haveOneLayout = j.haveOneLayout && slices.Equal(l.Names, names)
 			}
 			if err := j.checkHeaderOfSoR(f, l, names, &o); err != nil {
 				return err

@@ -52,6 +52,9 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	if err != nil {
 		return fail(err)
 	}
+	if err := o.passFileRows(r, cols, w); err != nil {
+		return fail(err)
+	}
 	if o.Columns != nil && from.Table == nil && o.SQL.UnionByName != readoptions.Yes {
 		doubts = append(doubts, format.Gaps(r, cols)...)
 	}
@@ -170,6 +173,27 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		err = c.withPlaceOfOverflow(ctx, err, from.Name)
 	}
 	return report, t, err
+}
+
+// passFileRows calls the hook FileRows, if there is one, for a load that appends some columns of r.
+func (o *Options) passFileRows(r format.Reader, cols []int, w *cluster.Writer) error {
+	if o.SQL.Hooks.FileRows == nil {
+		return nil
+	}
+	for i, col := range cols { // all texts of a column decide how they are cast
+		to := o.subset.column(i)
+		isText := r.Fields()[col].Type == column.String && r.Kinds().At(col).Of == column.NoKind
+		kind := w.Kinds().At(to).Of
+		if isText && (w.Fields()[to].Type != column.String || kind.IsTime() || kind.IsNumber()) {
+			return readoptions.ErrNotAlike
+		}
+	}
+	rows := format.RowsOfAlikeFiles(r)
+	if rows == nil {
+		return readoptions.ErrNotAlike
+	}
+	o.SQL.Hooks.FileRows(rows)
+	return nil
 }
 
 // givenType returns the type that the options give to a column.

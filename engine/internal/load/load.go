@@ -105,7 +105,7 @@ func (l *Loader) Load(
 		o.SQL.Hooks.Numbered = o.subset.fill
 	}
 	switch {
-	case len(l.Runner.Node.Members()) < 2, o.subset != nil, o.FileColumn != "",
+	case len(l.Runner.Node.Members()) < 2, o.subset != nil, o.FileColumn != "", o.SQL.Hooks.FileRows != nil,
 		in.Partitions != nil, in.Table != nil, in.HasColumns():
 		report, t, err = l.Read(ctx, w, in, o)
 	default:

@@ -60,13 +60,17 @@ func (s *statement) loadEach(st *syntax.Load) (*Result, error) {
 	}
 	return l.inTransaction(func(tx *cluster.Tx, name string) (*Result, error) {
 		var all loadTally
-		for i := range l.files {
-			l.prefetch(indexes[i:])
-			one, err := l.appendFile(tx, name, i)
-			if err != nil {
+		done := func(_ input.Listed, one loadTally, err error) error {
+			all.add(one)
+			return err
+		}
+		for rest := indexes; len(rest) > 0; {
+			n := l.groupLength(rest, func(int, input.Listed) bool { return true })
+			l.prefetch(rest)
+			if err := l.appendFiles(tx, name, rest[:n], done); err != nil {
 				return nil, s.at(st.Path, err)
 			}
-			all.add(one)
+			rest = rest[n:]
 		}
 		return l.result(all), nil
 	})
@@ -132,59 +136,106 @@ func (l *fileLoad) result(t loadTally) *Result {
 	return r
 }
 
-// appendFile appends all rows of the file with an index, or none. Its error names the file.
-func (l *fileLoad) appendFile(tx *cluster.Tx, name string, index int) (t loadTally, err error) {
-	f, before := l.files[index], tx.Savepoint()
-	defer tx.Release(before)
+// outcome gets the result of appending a file. Its error ends the load.
+type outcome func(f input.Listed, t loadTally, err error) error
+
+// appendFiles appends the files of a group, each with all of its rows or none.
+func (l *fileLoad) appendFiles(tx *cluster.Tx, name string, indexes []int, done outcome) error {
+	files, release := l.fetch(indexes)
+	defer release()
+	tallies := l.appendGroup(tx, name, files)
+	for i, f := range files {
+		var t loadTally
+		var err error
+		if tallies != nil {
+			t = tallies[i]
+		} else {
+			t, err = l.appendFile(tx, name, f)
+		}
+		if err := done(f, t, err); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// appendFile appends all rows of a file that fetch has returned, or none. Its error names the file.
+func (l *fileLoad) appendFile(tx *cluster.Tx, name string, f input.Listed) (t loadTally, err error) {
 	if f.Err != nil {
 		return t, f.Err
 	}
-	err = l.withFile(index, func(f input.Listed) (err error) {
-		t, err = l.read(tx, name, f)
-		return err
-	})
+	before := tx.Savepoint()
+	defer tx.Release(before)
+	if t, err = l.read(tx, name, f); err == nil {
+		err = l.checkUnchanged(f)
+	}
 	if err == nil {
 		return t, nil
 	}
 	tx.RollbackTo(before)
-	if errors.As(err, new(*syntax.Error)) {
-		err = inStoredSQL(f.Name, err)
-	} else if fileset.PathOf(err) != f.Name {
-		err = fileset.Wrap("load", f.Name, err)
-	}
-	return loadTally{}, err
+	return loadTally{}, errorOfFile(f, err)
 }
 
-// withFile calls use with the file that has an index, after the client has sent it if it must. It
-// fails if the file has changed since it was listed.
-func (l *fileLoad) withFile(index int, use func(input.Listed) error) error {
-	f := l.files[index]
+// errorOfFile returns err with the name of a file.
+func errorOfFile(f input.Listed, err error) error {
+	if errors.As(err, new(*syntax.Error)) {
+		return inStoredSQL(f.Name, err)
+	} else if fileset.PathOf(err) != f.Name {
+		return fileset.Wrap("load", f.Name, err)
+	}
+	return err
+}
+
+// checkUnchanged fails if a file that was read has changed since it was listed.
+func (l *fileLoad) checkUnchanged(f input.Listed) error {
+	if l.source != nil { // Fetch has checked it
+		return nil
+	}
+	return f.CheckUnchanged()
+}
+
+// fetch returns the files with some indexes, after the client has sent them if it must. Each has a
+// Path that is valid until release, or an Err.
+func (l *fileLoad) fetch(indexes []int) (files []input.Listed, release func()) {
+	for _, i := range indexes {
+		files = append(files, l.files[i])
+	}
 	if l.source == nil {
-		if err := use(f); err != nil {
-			return err
+		return files, func() {}
+	}
+	finding, forget := context.WithCancel(l.ctx)
+	sent, failure := l.core.NewSentFiles()
+	for at, f := range files {
+		err := failure
+		if f.Err == nil && err == nil {
+			files[at].Path, err = l.receive(finding, sent, indexes[at])
 		}
-		return f.CheckUnchanged()
+		if f.Err == nil && err != nil {
+			files[at].Err = errorOfFile(f, err)
+		}
 	}
-	sent, err := l.core.NewSentFiles()
-	if err != nil {
-		return err
+	return files, func() {
+		forget()
+		if failure == nil {
+			_ = sent.Close() // nothing in it is needed any more
+		}
 	}
-	defer sent.Close()
-	if err := l.source.Fetch(index, sent); err != nil {
-		return err
-	}
-	local := f.Name
+}
+
+// receive adds the file with an index to sent, and returns its path until ctx ends.
+func (l *fileLoad) receive(ctx context.Context, sent *SentFiles, index int) (path string, _ error) {
+	err := l.source.Fetch(index, sent)
+	local := l.files[index].Name
 	if objstore.Is(local) { // the path of a URL would end with a digest, and not with its extension
 		_, local, _ = strings.Cut(local, "://")
 	}
-	sent.EndFile(local, local)
-	finding, forget := context.WithCancel(l.ctx)
-	defer forget()
-	p := sent.paths[local]
-	if f.Path, err = objstore.Find(objstore.Confine(finding, p.list), p.address); err != nil {
-		return err
+	written := ParamPath(index, local)
+	sent.EndFile(written, local)
+	if err != nil {
+		return "", err
 	}
-	return use(f)
+	p := sent.paths[written]
+	return objstore.Find(objstore.Confine(ctx, p.list), p.address)
 }
 
 // read appends the rows at f.Path, unless the table has had the file under another path.

@@ -120,27 +120,35 @@ func (l *fileLoad) loadBatch(tx *cluster.Tx, name string, indexes []int) (t load
 	}
 	var added loaded.Files
 	indexes = slices.DeleteFunc(slices.Clone(indexes), func(i int) bool { return had.Has(l.files[i].ID) })
-	for at, i := range indexes {
-		f := l.files[i]
-		if added.Has(f.ID) { // several links may lead to one file
-			continue
-		}
-		var one loadTally
-		err := checkRoom(f, had.Len()+added.Len())
-		if err == nil {
-			l.prefetch(indexes[at:])
-			one, err = l.appendFile(tx, name, i)
-		}
+	done := func(f input.Listed, one loadTally, err error) error {
 		switch {
 		case err == nil:
 			t.add(one)
 			now := time.Now().UnixMicro()
 			added.Set(f.ID, loaded.File{Version: f.Version, Rows: one.rows, Time: now, Checksum: one.checksum})
 		case l.ctx.Err() != nil || endsLoad(err):
-			return t, err
+			return err
 		default:
 			t.failures = append(t.failures, err)
 		}
+		return nil
+	}
+	for len(indexes) > 0 && err == nil {
+		f, recorded := l.files[indexes[0]], had.Len()+added.Len()
+		if added.Has(f.ID) { // several links may lead to one file
+			indexes = indexes[1:]
+		} else if full := checkRoom(f, recorded); full != nil {
+			indexes, err = indexes[1:], done(f, loadTally{}, full)
+		} else {
+			n := l.groupLength(indexes, func(at int, f input.Listed) bool {
+				return !added.Has(f.ID) && checkRoom(f, recorded+at) == nil
+			})
+			l.prefetch(indexes)
+			indexes, err = indexes[n:], l.appendFiles(tx, name, indexes[:n], done)
+		}
+	}
+	if err != nil {
+		return t, err
 	}
 	return t, addLoadedFiles(l.ctx, tx, name, added)
 }

@@ -30,12 +30,13 @@ type firstFile struct {
 
 func (l *fileLoad) findFirst() firstFile {
 	index := slices.IndexFunc(l.files, func(f input.Listed) bool { return f.Err == nil && f.Version.Size > 0 })
-	return firstFile{index, sync.OnceValue(func() (names []string) {
-		_ = l.withFile(index, func(f input.Listed) error { // its own load reports the error
-			names = l.core.loader.Header(l.ctx, f.Files(), l.st.Options)
+	return firstFile{index, sync.OnceValue(func() []string {
+		files, release := l.fetch([]int{index})
+		defer release()
+		if files[0].Err != nil { // its own load reports the error
 			return nil
-		})
-		return names
+		}
+		return l.core.loader.Header(l.ctx, files[0].Files(), l.st.Options)
 	})}
 }
 

@@ -1,6 +1,7 @@
 package readoptions
 
 import (
+	"errors"
 	"maps"
 
 	"github.com/eau2db/eau2/column"
@@ -95,12 +96,18 @@ type Hooks struct {
 	// Header gets the names of a file that fills columns by position, unless they are those of the
 	// columns. An error ends the read before its first row.
 	Header func(names, columns []string) error
+	// FileRows gets the number of rows in each of several files, at the end. The read then fails with
+	// ErrNotAlike if a file by itself might be read in another way.
+	FileRows func(rows []int64)
 	// Rejects gets the rejected rows.
 	Rejects *Rejects
 	// Dealer and Hand are the two sides of a read by several processes.
 	Dealer *Dealer
 	Hand   *Hand
 }
+
+// ErrNotAlike ends a read with Hooks.FileRows.
+var ErrNotAlike = errors.New("the files must be read one by one")
 
 // Converter casts fields to the declared type of a column, for one goroutine. A parser passes it
 // the fields that it cannot read, and those that a Screen method has appended to rows.

@@ -170,9 +170,9 @@ func (f Listed) Checksum(ctx context.Context) (uint64, error) {
 		return 0, err
 	}
 	defer raw.Close()
-	h := xxh3.New()
-	_, err = io.Copy(h, io.LimitReader(raw.Reader(ctx), loaded.ChecksumBytes))
-	return h.Sum64(), err
+	start := make([]byte, min(raw.Size, loaded.ChecksumBytes))
+	_, err = io.ReadFull(raw.Reader(ctx), start)
+	return xxh3.Hash(start), err
 }
 
 // Files returns the rows at f.Path.
@@ -182,4 +182,13 @@ func (f Listed) Files() Files {
 		in.Partitions = format.PartitionsOf([]string{f.Name})
 	}
 	return in
+}
+
+// OpenAll returns the Files.Open for the rows at the Paths of several files.
+func OpenAll(files []Listed) func() (*sor.Input, error) {
+	var paths []string
+	for _, f := range files {
+		paths = append(paths, f.Path)
+	}
+	return func() (*sor.Input, error) { return sor.OpenFiles(paths[0], paths) }
 }

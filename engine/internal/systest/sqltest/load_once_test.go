@@ -377,3 +377,27 @@ func TestLoadOnceKeepsItsRecordUnderAnOpenInsert(t *testing.T) {
 			FROM t ORDER BY n => 1; 2; 4`)
 	}
 }
+
+// BenchmarkLoadOfSmallFiles loads a thousand files of ten rows into a directory.
+func BenchmarkLoadOfSmallFiles(b *testing.B) {
+	dir := b.TempDir()
+	for i := range 1000 {
+		var text strings.Builder
+		for row := range 10 {
+			fmt.Fprintf(&text, "<%d><\"2024-01-05 10:00:%02d\"><tenant_%d><%d.5>\n", 10*i+row, row, i%7, row)
+		}
+		if err := os.WriteFile(fmt.Sprintf("%s/%04d.sor", dir, i), []byte(text.String()), 0o600); err != nil {
+			b.Fatal(err)
+		}
+	}
+	for name, statement := range map[string]string{"once": "LOAD @ INTO t WITH (append, once)", "copy": "COPY t FROM @"} {
+		b.Run(name, func(b *testing.B) {
+			e := OpenEngine(b, Options{Dir: b.TempDir()})
+			b.ReportAllocs()
+			for b.Loop() {
+				RunAll(b, e, "CREATE OR REPLACE TABLE t (id BIGINT, ts TIMESTAMP, tenant TEXT, amount DOUBLE)",
+					strings.Replace(statement, "@", "'"+dir+"/*.sor'", 1))
+			}
+		})
+	}
+}
