@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/files/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/files/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
@@ -41,12 +42,45 @@ func (t *table) delete(ctx context.Context, files []*lakehouse.OpenFile, reserve
 	if t.deletes == nil {
 		return nil
 	}
-	d := &deleter{table: t, reserve: reserve, byPath: map[string]*target{}, byPartition: map[string][]*target{}}
+	data := make([]*lakehouse.File, len(files))
+	for i, f := range files {
+		data[i] = f.File
+	}
+	d, entries, err := t.planDeletes(ctx, data)
+	if err != nil {
+		return err
+	}
+	d.reserve = reserve
+	for i, to := range d.byPartition[allPartitions] {
+		to.open = files[i]
+	}
+	return d.apply(ctx, entries)
+}
+
+// deleteFiles is lakehouse.Snapshot.DeleteFiles. Its errors recur in delete.
+func (t *table) deleteFiles(ctx context.Context, files []*lakehouse.File) (all []lakehouse.Stored) {
+	if t.deletes == nil {
+		return nil
+	}
+	_, entries, _ := t.planDeletes(ctx, files)
+	seen := map[string]bool{}
+	for _, e := range entries {
+		if file, err := t.stored(e.File.Path, e.File.FileSize); err == nil && !seen[file.Path] {
+			seen[file.Path] = true
+			all = append(all, file)
+		}
+	}
+	return all
+}
+
+// planDeletes returns a deleter for some files, and the delete files that it must read.
+func (t *table) planDeletes(ctx context.Context, files []*lakehouse.File) (*deleter, []*entry, error) {
+	d := &deleter{table: t, byPath: map[string]*target{}, byPartition: map[string][]*target{}}
 	oldest := int64(math.MaxInt64)
 	for _, f := range files {
-		to := &target{entry: f.Summary.(*entry), open: f}
+		to := &target{entry: f.Summary.(*entry)}
 		if d.byPath[to.File.Path] != nil {
-			return lakehouse.InFile(f.Path, errors.New("the snapshot has it twice"))
+			return nil, nil, lakehouse.InFile(f.Path, errors.New("the snapshot has it twice"))
 		}
 		d.byPath[to.File.Path], oldest = to, min(oldest, *to.Sequence)
 		to.scope = d.partitionKey(to.entry)
@@ -54,40 +88,69 @@ func (t *table) delete(ctx context.Context, files []*lakehouse.OpenFile, reserve
 			d.byPartition[key] = append(d.byPartition[key], to)
 		}
 	}
-	entries := make([][]*entry, len(t.deletes))
-	err := lakehouse.InParallel(ctx, len(entries), func(i int) (err error) {
-		entries[i], err = t.deletes[i].readEntries(ctx)
-		return err
-	})
+	entries, err := t.readDeletes(ctx)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
-	return d.apply(ctx, slices.DeleteFunc(slices.Concat(entries...), func(e *entry) bool { return *e.Sequence < oldest }))
-}
-
-func (d *deleter) apply(ctx context.Context, entries []*entry) error {
+	entries = slices.DeleteFunc(slices.Clone(entries), func(e *entry) bool { return *e.Sequence < oldest })
 	for _, e := range entries {
 		if e.isVector() && e.File.Referenced == "" {
-			return lakehouse.InFile(e.File.Path, errors.New("a deletion vector does not name its data file"))
+			return nil, nil, lakehouse.InFile(e.File.Path, errors.New("a deletion vector does not name its data file"))
 		}
 		if to := d.targetOf(e, e.File.Referenced); to != nil && e.isVector() {
 			to.hasVector = true
 		}
 	}
-	entries = slices.DeleteFunc(entries, func(e *entry) bool { return !d.mayApply(e) })
-	err := lakehouse.InParallel(ctx, len(entries), func(i int) error {
-		switch e := entries[i]; {
-		case e.isVector():
-			return d.deleteVector(ctx, &e.File)
-		case e.File.Content == positionDeletes:
-			return d.withFile(ctx, e.File.Path, func(s sor.Source) error { return d.deletePositions(ctx, e, s) })
+	return d, slices.DeleteFunc(entries, func(e *entry) bool { return !d.mayApply(e) }), nil
+}
+
+// readDeletes returns the entries of all delete manifests. It reads them once.
+func (t *table) readDeletes(ctx context.Context) ([]*entry, error) {
+	t.deletesOnce.Do(func() {
+		size := func(i int) int64 { return t.deletes[i].Length }
+		read := func(ctx context.Context, i int) ([]*entry, error) { return t.deletes[i].readEntries(ctx) }
+		ahead := task.NewAhead(ctx, t.files.Limits(), len(t.deletes), size, read)
+		defer ahead.Close()
+		for i := 0; i < len(t.deletes) && t.deletesErr == nil; i++ {
+			var entries []*entry
+			entries, t.deletesErr = ahead.Next()
+			t.deleteEntries = append(t.deleteEntries, entries...)
 		}
-		return nil
+	})
+	return t.deleteEntries, t.deletesErr
+}
+
+// apply reads delete files, and marks their rows.
+func (d *deleter) apply(ctx context.Context, entries []*entry) error {
+	var vectors []lakehouse.Vector
+	var positions, equalities []*entry
+	for _, e := range entries {
+		switch f := &e.File; {
+		case e.isVector():
+			file, err := d.stored(f.Path, f.FileSize)
+			if err != nil {
+				return err
+			}
+			vectors = append(vectors, lakehouse.Vector{
+				Of: d.byPath[f.Referenced].open, File: file, Offset: f.Offset, Size: f.Size, Cardinality: f.Rows,
+			})
+		case f.Content == positionDeletes:
+			positions = append(positions, e)
+		default:
+			equalities = append(equalities, e)
+		}
+	}
+	if err := d.files.DeleteVectors(vectors); err != nil {
+		return err
+	}
+	err := lakehouse.InParallel(ctx, len(positions), func(i int) error {
+		e := positions[i]
+		return d.withFile(&e.File, func(s sor.Source) error { return d.deletePositions(ctx, e, s) })
 	})
 	if err != nil {
 		return err
 	}
-	return d.deleteEqual(ctx, slices.DeleteFunc(entries, func(e *entry) bool { return e.File.Content != equalityDeletes }))
+	return d.deleteEqual(ctx, equalities)
 }
 
 // targetOf returns the data file with a path if the positions in e apply to it, and else nil.
@@ -156,14 +219,6 @@ func (d *deleter) findField(id int32) ([]*parquet.Field, *columns) {
 		}
 	}
 	return nil, nil
-}
-
-func (d *deleter) deleteVector(ctx context.Context, f *dataFile) error {
-	file, err := d.resolve(f.Path)
-	if err != nil {
-		return err
-	}
-	return d.byPath[f.Referenced].open.DeleteVector(ctx, lakehouse.Vector{Path: file, Offset: f.Offset, Size: f.Size, Cardinality: f.Rows})
 }
 
 // The field ids of the columns of position deletes.

@@ -62,7 +62,7 @@ func (d *deleter) deleteEqual(ctx context.Context, entries []*entry) (err error)
 		sets[i].latest = max(sets[i].latest, *e.Sequence)
 	}
 	err = lakehouse.InParallel(ctx, len(entries), func(i int) error {
-		return d.withFile(ctx, entries[i].File.Path, func(s sor.Source) error { return sets[i].add(ctx, entries[i], s, d.reserve) })
+		return d.withFile(&entries[i].File, func(s sor.Source) error { return sets[i].add(ctx, entries[i], s, d.reserve) })
 	})
 	if err != nil {
 		return err

@@ -20,6 +20,7 @@ import (
 // manifest is an entry of a manifest list.
 type manifest struct {
 	Path       string         `avro:"manifest_path"`
+	Length     int64          `avro:"manifest_length"`
 	SpecID     int32          `avro:"partition_spec_id"`
 	Content    int32          `avro:"content"`
 	Sequence   int64          `avro:"sequence_number"`
@@ -111,7 +112,7 @@ func (t *table) readManifestList(ctx context.Context, s *snapshot) (all []*manif
 		}
 		return all, err
 	}
-	err = t.withFile(ctx, s.ManifestList, func(content sor.Source) error {
+	err = t.withAvro(s.ManifestList, 0, func(content sor.Source) error {
 		return readAvro(ctx, content, func(*ocf.Reader) error { return nil }, func(m *manifest) (err error) {
 			switch {
 			case len(m.Key) > 0:
@@ -181,7 +182,7 @@ func (m *manifest) readEntries(ctx context.Context) (entries []*entry, err error
 		}
 		return err
 	}
-	err = m.table.withFile(ctx, m.Path, func(content sor.Source) error {
+	err = m.table.withAvro(m.Path, m.Length, func(content sor.Source) error {
 		err := readAvro(ctx, content, begin, func(e *entry) error {
 			e.table, e.spec = m.table, spec
 			if e.Status != deletedStatus {

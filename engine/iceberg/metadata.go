@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"compress/gzip"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -167,7 +166,9 @@ func (m *metadata) currentAt(text string) (json.Number, error) {
 
 // chooseFile returns the metadata file that is named, else that of version-hint.text, else the one
 // with the highest number.
-func chooseFile(ctx context.Context, root string, files []string, name string) (file string, warnings []string, err error) {
+func chooseFile(
+	finder *lakehouse.Finder, root string, files []string, name string,
+) (file string, warnings []string, err error) {
 	if i := slices.IndexFunc(files, func(f string) bool { return path.Base(filepath.ToSlash(f)) == name }); i >= 0 {
 		return files[i], nil, nil
 	}
@@ -176,7 +177,7 @@ func chooseFile(ctx context.Context, root string, files []string, name string) (
 		file, err = versions.find(name)
 		return file, nil, err
 	}
-	if name, err = readHint(ctx, root); err != nil {
+	if name, err = readHint(finder, root); err != nil {
 		return "", nil, err
 	}
 	if n, err := strconv.Atoi(name); err == nil {
@@ -196,13 +197,20 @@ func chooseFile(ctx context.Context, root string, files []string, name string) (
 	return file, warnings, err
 }
 
+// highestFile returns the metadata file with the highest number, or "" if there is not just one.
+func highestFile(files []string) string {
+	versions := newVersions(files)
+	file, _ := versions.find(strconv.Itoa(versions.highest))
+	return file
+}
+
 // readHint returns the content of version-hint.text, or "" if there is none.
-func readHint(ctx context.Context, root string) (hint string, err error) {
-	files, err := lakehouse.List(ctx, root+"/metadata", "[v]ersion-hint.text")
+func readHint(finder *lakehouse.Finder, root string) (hint string, err error) {
+	files, err := finder.List(root+"/metadata", "[v]ersion-hint.text")
 	if err != nil || files == nil {
 		return "", err
 	}
-	err = lakehouse.WithFile(ctx, files[0], func(s sor.Source) error {
+	err = finder.WithFile(lakehouse.Stored{Path: files[0]}, func(s sor.Source) error {
 		text, err := io.ReadAll(io.NewSectionReader(s, 0, min(s.Size(), 256)))
 		hint = strings.TrimSpace(string(text))
 		return err

@@ -124,6 +124,7 @@ func (t *Table) addManifest(n int, files []File) error {
 	live := 0
 	for _, f := range files {
 		file := Object{"content": f.Content, "file_path": Path(f.Name), "file_format": "PARQUET", "partition": Object{"p": f.Partition}}
+		file["file_size_in_bytes"] = t.size("data/" + f.Name)
 		if f.Bounds != nil {
 			file["lower_bounds"], file["upper_bounds"] = []Object{{"key": 1, "value": long(f.Bounds[0])}}, []Object{{"key": 1, "value": long(f.Bounds[1])}}
 		}
@@ -143,8 +144,19 @@ func (t *Table) addManifest(n int, files []File) error {
 		m["partition_spec_id"], m["partitions"] = 1,
 			[]Object{{"contains_null": false, "lower_bound": long(slices.Min(partitions)), "upper_bound": long(slices.Max(partitions))}}
 	}
+	err := t.writeAvro(name, manifestSchema, entries)
+	m["manifest_length"] = t.size(name)
 	t.manifests = slices.Insert(t.manifests, 0, m)
-	return t.writeAvro(name, manifestSchema, entries)
+	return err
+}
+
+// size returns that of a file below the table's directory, or 0 if it is not written yet.
+func (t *Table) size(name string) int64 {
+	info, err := os.Stat(filepath.Join(t.Dir, name))
+	if err != nil {
+		return 0
+	}
+	return info.Size()
 }
 
 func (t *Table) writeAvro(name, schema string, records []Object) error {
@@ -161,6 +173,7 @@ func (t *Table) writeAvro(name, schema string, records []Object) error {
 
 const listSchema = `{"type": "record", "name": "manifest_file", "fields": [
 	{"name": "manifest_path", "type": "string"}, {"name": "partition_spec_id", "type": "int", "default": 0},
+	{"name": "manifest_length", "type": "long"},
 	{"name": "content", "type": "int"}, {"name": "sequence_number", "type": "long"}, {"name": "added_files_count", "type": "int"},
 	{"name": "partitions", "default": [], "type": {"type": "array", "items": {"type": "record", "name": "summary", "fields": [
 		{"name": "contains_null", "type": "boolean"}, {"name": "lower_bound", "type": "bytes"}, {"name": "upper_bound", "type": "bytes"}]}}}]}`
@@ -170,7 +183,7 @@ const manifestSchema = `{"type": "record", "name": "manifest_entry", "fields": [
 	{"name": "data_file", "type": {"type": "record", "name": "file", "fields": [
 		{"name": "content", "type": "int"}, {"name": "file_path", "type": "string"}, {"name": "file_format", "type": "string"},
 		{"name": "partition", "type": {"type": "record", "name": "tuple", "fields": [{"name": "p", "type": ["null", "long"], "field-id": 1000}]}},
-		{"name": "record_count", "type": "long", "default": 0},
+		{"name": "record_count", "type": "long", "default": 0}, {"name": "file_size_in_bytes", "type": "long"},
 		{"name": "lower_bounds", "default": [], "type": {"type": "array", "items": {"type": "record", "name": "bound", "fields": [
 			{"name": "key", "type": "int"}, {"name": "value", "type": "bytes"}]}}},
 		{"name": "upper_bounds", "default": [], "type": {"type": "array", "items": "bound"}},

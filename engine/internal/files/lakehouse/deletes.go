@@ -2,7 +2,6 @@ package lakehouse
 
 import (
 	"bytes"
-	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -50,7 +49,8 @@ func (f *OpenFile) Delete(positions []int64) error {
 // Vector says where a deletion vector is. Iceberg and Delta store it alike: its size, a magic
 // number and a Roaring bitmap of 64 bits, and a checksum.
 type Vector struct {
-	Path        string
+	Of          *OpenFile
+	File        Stored
 	Offset      int64
 	Size        int64 // includes the size field and the checksum
 	Cardinality int64
@@ -64,16 +64,20 @@ const (
 
 var errVector = errors.New("a deletion vector is damaged")
 
-// DeleteVector marks the rows in a deletion vector as deleted.
-func (f *OpenFile) DeleteVector(ctx context.Context, v Vector) error {
-	return WithFile(ctx, v.Path, func(s sor.Source) error {
+// DeleteVectors marks the rows in some deletion vectors as deleted.
+func (f *Finder) DeleteVectors(vectors []Vector) error {
+	return f.request(len(vectors), func(i int) error { return vectors[i].apply(f) })
+}
+
+func (v Vector) apply(files *Finder) error {
+	return files.WithFile(v.File, func(s sor.Source) error {
 		switch {
 		case v.Offset < 0 || v.Size < vectorFrame || v.Size > s.Size()-v.Offset:
 			return fmt.Errorf("%w: it is not within its file", errVector)
 		case v.Size > maxVectorBytes:
 			return fmt.Errorf("a deletion vector has more than %d MB", maxVectorBytes>>20)
 		}
-		if err := f.reserve(v.Size); err != nil {
+		if err := v.Of.reserve(v.Size); err != nil {
 			return err
 		}
 		b := make([]byte, v.Size)
@@ -84,11 +88,11 @@ func (f *OpenFile) DeleteVector(ctx context.Context, v Vector) error {
 		if binary.BigEndian.Uint32(b) != uint32(len(body)) || binary.BigEndian.Uint32(b[len(b)-4:]) != crc32.ChecksumIEEE(body) {
 			return fmt.Errorf("%w: it has another size or checksum", errVector)
 		}
-		return f.deleteBitmap(body, v.Cardinality)
+		return v.Of.deleteBitmap(body, v.Cardinality)
 	})
 }
 
-// deleteBitmap is DeleteVector for the magic number and the bitmap.
+// deleteBitmap marks the rows in the magic number and the bitmap of a deletion vector.
 func (f *OpenFile) deleteBitmap(b []byte, cardinality int64) error {
 	const header = 12 // the magic number, and the number of bitmaps of 32 bits
 	if len(b) < header {

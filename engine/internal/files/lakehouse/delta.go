@@ -1,6 +1,7 @@
 package lakehouse
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -19,7 +20,7 @@ import (
 )
 
 // readDelta returns a version of the table in root, given the files of its log.
-func readDelta(ctx context.Context, root string, files []string, o readoptions.Table) (*Snapshot, error) {
+func readDelta(ctx context.Context, finder *Finder, root string, files []string, o readoptions.Table) (*Snapshot, error) {
 	if o.Time != "" {
 		return nil, errors.New("eau2 finds its versions only by number, and not by time: write AT (VERSION => n)")
 	}
@@ -31,7 +32,7 @@ func readDelta(ctx context.Context, root string, files []string, o readoptions.T
 		}
 		log.version, log.pointer = version, ""
 	}
-	state, err := log.replay(ctx)
+	state, err := log.replay(ctx, finder)
 	if err != nil {
 		return nil, err
 	}
@@ -39,6 +40,10 @@ func readDelta(ctx context.Context, root string, files []string, o readoptions.T
 	if err != nil {
 		return nil, err
 	}
+	s.Delete = func(ctx context.Context, open []*OpenFile, _ func(int64) error) error {
+		return applyVectors(ctx, finder, root, open)
+	}
+	s.DeleteFiles = func(_ context.Context, files []*File) []Stored { return vectorFiles(root, files) }
 	s.Commit, s.ID = log.newest, strconv.FormatInt(log.version, 10)
 	return s, nil
 }
@@ -69,11 +74,6 @@ func (s *state) snapshot(root string) (*Snapshot, error) {
 		Fields:    schema.fields,
 		Warnings:  s.mappingWarnings(root, schema),
 		Manifests: []Manifest{{Count: len(files), Read: func(context.Context) ([]*File, error) { return files, nil }}},
-		Delete: func(ctx context.Context, open []*OpenFile, _ func(int64) error) error {
-			return InParallel(ctx, len(open), func(i int) error {
-				return open[i].Summary.(*deltaFile).add.DeletionVector.apply(ctx, root, open[i])
-			})
-		},
 	}, nil
 }
 
@@ -90,32 +90,66 @@ func (s *state) mappingWarnings(root string, used *deltaSchema) []string {
 		"is ignored; a column that a file has under its physical name is NULL"}
 }
 
-// apply marks the rows of v, which may be nil, in a file of the table in root.
-func (v *deletionVector) apply(ctx context.Context, root string, f *OpenFile) error {
+func vectorOf(f *File) *deletionVector { return f.Summary.(*deltaFile).add.DeletionVector }
+
+// vectorFiles returns the files with the deletion vectors of some files of the table in root.
+func vectorFiles(root string, files []*File) (all []Stored) {
+	seen := map[string]bool{"": true}
+	for _, f := range files {
+		if file, err := vectorOf(f).file(root, f); err == nil && !seen[file] {
+			seen[file] = true
+			all = append(all, Stored{Path: file})
+		}
+	}
+	return all
+}
+
+// applyVectors marks the deleted rows of some files of the table in root.
+func applyVectors(ctx context.Context, finder *Finder, root string, files []*OpenFile) error {
+	var stored []Vector
+	for _, f := range files {
+		v := vectorOf(f.File)
+		file, err := v.file(root, f.File)
+		switch {
+		case err != nil || v == nil:
+		case file == "":
+			err = InFile(f.Path, f.deleteBitmap(decodeZ85(v.PathOrInlineDv), v.Cardinality))
+		default:
+			stored = append(stored, Vector{f, Stored{Path: file}, v.Offset, v.SizeInBytes + vectorFrame, v.Cardinality})
+		}
+		if err := cmp.Or(err, ctx.Err()); err != nil {
+			return err
+		}
+	}
+	return finder.DeleteVectors(stored)
+}
+
+// file returns where the deletion vector of f is stored, or "" if it is in the log or nil.
+func (v *deletionVector) file(root string, f *File) (string, error) {
 	if v == nil {
-		return nil
+		return "", nil
 	}
 	name := v.PathOrInlineDv
 	switch v.StorageType {
 	case "i":
-		return InFile(f.Path, f.deleteBitmap(decodeZ85(name), v.Cardinality))
+		return "", nil
 	case "u":
 		prefix := max(len(name)-sqltype.UUIDBytes/4*5, 0)
 		id := decodeZ85(name[prefix:])
 		if len(id) != sqltype.UUIDBytes {
-			return InFile(f.Path, errVector)
+			return "", InFile(f.Path, errVector)
 		}
 		name = path.Join(name[:prefix], "deletion_vector_"+string(sqltype.AppendUUID(nil, id))+".bin")
 	case "p":
 		name = unescaped(name)
 	default:
-		return Unsupported(fmt.Sprintf("deletion vectors of the storage type %q", v.StorageType))
+		return "", Unsupported(fmt.Sprintf("deletion vectors of the storage type %q", v.StorageType))
 	}
 	file, ok := Below(root, name)
 	if !ok {
-		return errOutside
+		return "", errOutside
 	}
-	return f.DeleteVector(ctx, Vector{file, v.Offset, v.SizeInBytes + vectorFrame, v.Cardinality})
+	return file, nil
 }
 
 // decodeZ85 returns the bytes of a text in ZeroMQ's base 85, or nil if it is none.

@@ -16,7 +16,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/files/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
-	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -72,10 +72,14 @@ func newLog(files []string) *deltaLog {
 
 // replay returns the latest state. It begins at the latest checkpoint that is complete and can be
 // read, because a writer may have died while it wrote one.
-func (l *deltaLog) replay(ctx context.Context) (*state, error) {
-	if err := l.checkPointer(ctx); err != nil {
-		return nil, err
-	}
+func (l *deltaLog) replay(ctx context.Context, finder *Finder) (s *state, err error) {
+	var pointer task.Group
+	pointer.Go(func() error { return l.checkPointer(ctx, finder) })
+	s, err = l.replayLatest(ctx, finder)
+	return s, cmp.Or(pointer.Wait(), err)
+}
+
+func (l *deltaLog) replayLatest(ctx context.Context, finder *Finder) (*state, error) {
 	missing := l.version // the latest version without a commit
 	for l.commits[missing] != "" {
 		missing--
@@ -86,16 +90,11 @@ func (l *deltaLog) replay(ctx context.Context) (*state, error) {
 		if c.version < missing || c.version > l.version || len(l.checkpoints[c]) != c.parts {
 			continue
 		}
-		s := &state{files: map[fileKey]*addFile{}}
-		if err := each(ctx, l.checkpoints[c], s.readCheckpoint); err != nil {
-			failed = cmp.Or(failed, err)
-			continue
+		s, isStarted, err := l.replayFrom(ctx, finder, c)
+		if isStarted {
+			return s, err
 		}
-		var commits []string
-		for v := c.version + 1; v <= l.version; v++ {
-			commits = append(commits, l.commits[v])
-		}
-		return s, each(ctx, commits, s.readCommit)
+		failed = cmp.Or(failed, err)
 	}
 	switch {
 	case failed != nil:
@@ -106,36 +105,44 @@ func (l *deltaLog) replay(ctx context.Context) (*state, error) {
 	return nil, errMissing(missing)
 }
 
+// replayFrom applies the parts of a checkpoint and the later commits, which it fetches together.
+// isStarted is false if the checkpoint cannot be read.
+func (l *deltaLog) replayFrom(ctx context.Context, finder *Finder, c checkpoint) (s *state, isStarted bool, _ error) {
+	files := slices.Clone(l.checkpoints[c])
+	for v := c.version + 1; v <= l.version; v++ {
+		files = append(files, l.commits[v])
+	}
+	log := newLogReader(ctx, finder, files)
+	defer log.close()
+	s = &state{files: map[fileKey]*addFile{}}
+	for i := range files {
+		read := s.readCommit
+		if i < c.parts {
+			read = s.readCheckpoint
+		}
+		if err := log.next(func(content sor.Source) error { return read(ctx, content) }); err != nil {
+			return nil, i >= c.parts, err
+		}
+	}
+	return s, true, nil
+}
+
 func errMissing(version int64) error {
 	return fmt.Errorf("its log lacks version %d, and no complete checkpoint replaces it", version)
 }
 
 // checkPointer returns an error if the log has lost its end. Otherwise _last_checkpoint tells no
 // more than the names of the files do, and may be stale or half written.
-func (l *deltaLog) checkPointer(ctx context.Context) error {
+func (l *deltaLog) checkPointer(ctx context.Context, finder *Finder) error {
 	if l.pointer == "" {
 		return nil
 	}
 	var last struct{ Version int64 }
-	err := each(ctx, []string{l.pointer}, func(_ context.Context, s sor.Source) error { return decoder(s).Decode(&last) })
+	log := newLogReader(ctx, finder, []string{l.pointer})
+	defer log.close()
+	err := log.next(func(s sor.Source) error { return decoder(s).Decode(&last) })
 	if err == nil && last.Version > l.version {
 		return errMissing(last.Version)
-	}
-	return nil
-}
-
-// prefetchedFiles is the number of files of a log that are fetched together.
-const prefetchedFiles = 64
-
-// each calls read with the content of each file in turn.
-func each(ctx context.Context, files []string, read func(context.Context, sor.Source) error) error {
-	for some := range slices.Chunk(files, prefetchedFiles) {
-		objstore.Prefetch(slices.DeleteFunc(slices.Clone(some), func(file string) bool { return isCached(ctx, file) }))
-		for _, file := range some {
-			if err := withLogFile(ctx, file, func(s sor.Source) error { return read(ctx, s) }); err != nil {
-				return err
-			}
-		}
 	}
 	return nil
 }

@@ -14,8 +14,20 @@
 //	in, err := files.Open()
 //	r, size, err := files.Reader(ctx, in, "", memory, limits)
 //
-// On S3, data files are opened by their sizes in the metadata, without a HEAD. Each statement lists
-// a Delta log, and fetches only the commits and checkpoints that are not cached.
+// # Requests
+//
+// On S3, a [Finder] opens files by their sizes in a listing or in the metadata, without a HEAD. Each
+// of these steps has up to 64 requests in flight, and waits only for the one above it:
+//
+//	Iceberg                                     Delta
+//	the listing of the metadata                 the listing of the log
+//	the metadata file with the highest number   the checkpoint and the commits, unless cached
+//	the manifest list                           footers and deletion vectors
+//	manifests, also of deletes
+//	footers and delete files
+//
+// The hint of an Iceberg table is read beside the second and third step, which are repeated if it
+// names another version.
 //
 // # Limits
 //

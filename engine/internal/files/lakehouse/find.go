@@ -16,13 +16,14 @@ import (
 	"github.com/eau2db/eau2/internal/files/fileset"
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/files/readoptions"
-	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/sor"
 )
 
 // ReadIceberg returns a snapshot of the table in root, given its metadata files. Package
 // engine/iceberg sets it when the program starts.
-var ReadIceberg func(ctx context.Context, root string, metadata []string, o readoptions.Table) (*Snapshot, error)
+var ReadIceberg func(
+	ctx context.Context, files *Finder, root string, metadata []string, o readoptions.Table,
+) (*Snapshot, error)
 
 // Find does what objstore.Find does, and returns a snapshot if the path is the directory of a
 // table, or a metadata file of Iceberg that o asks for. For plain files it returns nil, with a
@@ -55,9 +56,15 @@ func findAs(ctx context.Context, name string, o readoptions.Table) (*Snapshot, e
 			dir = strings.TrimSuffix(dir, format.Metadata+"/")
 		}
 		o.Metadata = cmp.Or(o.Metadata, file)
-		return read(ctx, format, strings.TrimSuffix(cmp.Or(dir, "."), "/"), []string{name}, o)
+		root = strings.TrimSuffix(cmp.Or(dir, "."), "/")
+		if objstore.Is(name) {
+			if _, err := lookUp(ctx, name); err != nil {
+				return nil, errReading(format, root, err)
+			}
+		}
+		return read(ctx, format, root, []string{name}, o)
 	}
-	metadata, err := List(ctx, root+"/"+format.Metadata, format.Mark)
+	metadata, err := list(ctx, root+"/"+format.Metadata, format.Mark)
 	if err == nil && metadata == nil {
 		err = fmt.Errorf("it has no directory %s with the files of such a table: %w", format.Metadata, fs.ErrNotExist)
 		if format == fileformat.Iceberg {
@@ -73,7 +80,12 @@ func findAs(ctx context.Context, name string, o readoptions.Table) (*Snapshot, e
 // findAny is Find for a path that may be anything.
 func findAny(ctx context.Context, address objstore.Address, o readoptions.Table) (*Snapshot, []string, error) {
 	name := address.Path()
-	_, missing := objstore.Find(ctx, address)
+	dirs := directories{}
+	missing := dirs.find(ctx, address)
+	if d := dirs[strings.TrimSuffix(name, "/")]; d != nil && d.format != nil {
+		s, err := read(ctx, d.format, strings.TrimSuffix(name, "/"), d.metadata, o)
+		return s, nil, err
+	}
 	if missing != nil && !errors.Is(missing, fs.ErrNotExist) || objstore.IsHTTP(name) {
 		return nil, nil, missing // HTTP has no directories
 	}
@@ -81,18 +93,16 @@ func findAny(ctx context.Context, address objstore.Address, o readoptions.Table)
 	if missing == nil && len(files) == 1 && files[0] == name {
 		return nil, nil, nil
 	}
-	root := ""
 	if mayBeTable(name, files) {
-		root = strings.TrimSuffix(name, "/")
-		format, metadata, err := formatOf(ctx, root)
-		switch {
-		case err != nil && missing != nil: // what may not be listed counts as missing
-		case errors.Is(err, fs.ErrPermission) && files == nil && unreadable != nil:
+		root := strings.TrimSuffix(name, "/")
+		switch d := dirs.get(ctx, root); {
+		case d.err != nil && missing != nil: // what may not be listed counts as missing
+		case errors.Is(d.err, fs.ErrPermission) && files == nil && unreadable != nil:
 			return nil, nil, fileset.OpenError(objstore.Name(name), fs.ErrPermission)
-		case err != nil:
-			return nil, nil, err
-		case format != nil:
-			s, err := read(ctx, format, root, metadata, o)
+		case d.err != nil:
+			return nil, nil, d.err
+		case d.format != nil:
+			s, err := read(ctx, d.format, root, d.metadata, o)
 			if err == nil {
 				slices.Sort(files)
 				s.found = files
@@ -103,7 +113,7 @@ func findAny(ctx context.Context, address objstore.Address, o readoptions.Table)
 	if missing != nil {
 		return nil, unreadable, missing
 	}
-	return nil, append(unreadable, partOfTable(ctx, name, root, files)...), nil
+	return nil, append(unreadable, partOfTable(ctx, name, dirs, files)...), nil
 }
 
 // PlainFiles is sor.Files with a warning of the directories that cannot be read. ctx is that of
@@ -123,15 +133,17 @@ func IsTable(ctx context.Context, address objstore.Address) bool {
 	if objstore.IsHTTP(name) || !mayBeTable(name, nil) {
 		return false
 	}
-	format, _, _ := formatOf(ctx, strings.TrimSuffix(name, "/")) // Find reports the error
-	return format != nil
+	return formatOf(ctx, strings.TrimSuffix(name, "/")).format != nil // Find reports the error
 }
 
-// read returns a snapshot of the table in root, given the files that show its format.
+// read returns a snapshot of the table in root, given the files that show its format. The statement
+// must have found these.
 func read(ctx context.Context, format *fileformat.TableFormat, root string, metadata []string, o readoptions.Table) (s *Snapshot, err error) {
+	files := newFinder(ctx, root)
+	files.noteListed(metadata)
 	switch {
 	case format == fileformat.Delta:
-		s, err = readDelta(ctx, root, metadata, o)
+		s, err = readDelta(ctx, files, root, metadata, o)
 	case format != fileformat.Iceberg:
 		return nil, fmt.Errorf("open %s: it is %s, which eau2 does not read: export it as plain Parquet with a program that does",
 			objstore.Name(root), format.What)
@@ -139,12 +151,12 @@ func read(ctx context.Context, format *fileformat.TableFormat, root string, meta
 		return nil, fmt.Errorf("open %s: it is %s, and a program must import github.com/eau2db/eau2/engine/iceberg to read it",
 			objstore.Name(root), format.What)
 	default:
-		s, err = ReadIceberg(ctx, root, metadata, o)
+		s, err = ReadIceberg(ctx, files, root, metadata, o)
 	}
 	if err != nil {
 		return nil, errReading(format, root, err)
 	}
-	s.Format, s.Root = format, root
+	s.Format, s.Root, s.finder = format, root, files
 	return s, nil
 }
 
@@ -169,20 +181,14 @@ func mayBeTable(name string, files []string) bool {
 	return slices.ContainsFunc(files, func(f string) bool { return !isText(f) })
 }
 
-// partOfTable returns a warning if some files lie in the directory of a table. checked is a
-// directory that is known not to be a table.
-func partOfTable(ctx context.Context, name, checked string, files []string) []string {
-	seen := map[string]bool{checked: true}
+// partOfTable returns a warning if some files lie in the directory of a table.
+func partOfTable(ctx context.Context, name string, dirs directories, files []string) []string {
 	for _, file := range files {
 		if fileformat.OfName(file) != fileformat.Parquet || strings.Contains(file, "_delta_log") || strings.Contains(file, "_change_data") {
 			continue
 		}
 		for _, dir := range parentDirs(file) {
-			if seen[dir] {
-				continue
-			}
-			seen[dir] = true
-			format, _, _ := formatOf(ctx, dir) // the files may be all that the user may see
+			format := dirs.get(ctx, dir).format // the files may be all that the user may see
 			if format == nil {
 				continue
 			}
@@ -219,26 +225,4 @@ func parentDirs(file string) (dirs []string) {
 		dirs = append(dirs, dir)
 	}
 	return dirs
-}
-
-// formatOf returns the format of the table in a directory and the files that show it, or nil.
-func formatOf(ctx context.Context, root string) (*fileformat.TableFormat, []string, error) {
-	formats := fileformat.TableFormats
-	found, errs := make([][]string, len(formats)), make([]error, len(formats))
-	g, _ := task.WithContext(ctx)
-	for i, f := range formats {
-		g.Go(func() error {
-			found[i], errs[i] = List(ctx, root+"/"+f.Metadata, f.Mark)
-			return nil
-		})
-	}
-	if err := g.Wait(); err != nil {
-		return nil, nil, err
-	}
-	for i, f := range formats {
-		if len(found[i]) > 0 {
-			return f, found[i], nil
-		}
-	}
-	return nil, nil, errs[0] // only the log of Delta has a name that nothing else has
 }

@@ -3,15 +3,15 @@ package lakehouse
 import (
 	"bytes"
 	"context"
-	"io"
 	"sync"
 
 	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/sor"
 )
 
-// The limits of a LogCache in bytes, and what an entry takes besides its content.
-const maxCachedLogs, maxCachedLogFile, logEntryBytes = 32 << 20, 16 << 20, 256
+// The limit of a LogCache in bytes, and what an entry takes besides its content.
+const maxCachedLogs, logEntryBytes = 32 << 20, 256
 
 // LogCache keeps the commits and checkpoints of Delta tables in buckets for later statements, which
 // then only list the log. The zero value is empty. Any number of goroutines may use it.
@@ -34,48 +34,82 @@ func (c *LogCache) Context(ctx context.Context) context.Context {
 	return context.WithValue(ctx, logCacheKey{}, c)
 }
 
-// cacheFor returns the cache for a file that was listed, or nil if it is not worth caching.
-func cacheFor(ctx context.Context, o objstore.Object) *LogCache {
-	if o.Size > maxCachedLogFile || !objstore.Is(objstore.Name(o.Address)) {
-		return nil
-	}
+// cacheFor returns the cache of ctx, or nil.
+func cacheFor(ctx context.Context) *LogCache {
 	c, _ := ctx.Value(logCacheKey{}).(*LogCache)
 	return c
 }
 
-// isCached reports whether withLogFile needs no request for a file.
-func isCached(ctx context.Context, file string) bool {
-	found := objstore.Found(file)
-	return found != nil && cacheFor(ctx, found[0]).get(found[0]) != nil
+// logReader reads files of a log that the statement has listed, in their order.
+type logReader struct {
+	finder *Finder
+	files  []string            // those that are left
+	ahead  *task.Ahead[[]byte] // their contents, or nil for large ones; is nil on a disk
 }
 
-// withLogFile is WithFile for a file of a log that the statement has listed.
-func withLogFile(ctx context.Context, file string, read func(sor.Source) error) error {
-	found := objstore.Found(file)
-	if found == nil {
-		return WithFile(ctx, file, read)
+// newLogReader begins to fetch the files that are not cached.
+func newLogReader(ctx context.Context, finder *Finder, files []string) *logReader {
+	r := &logReader{finder: finder, files: files}
+	if finder.isLocal {
+		return r
 	}
-	o := found[0]
-	c := cacheFor(ctx, o)
-	if c == nil {
-		return InFile(file, read(o.Open()))
-	}
-	content := c.get(o)
-	if content == nil {
-		content = make([]byte, o.Size)
-		if _, err := io.ReadFull(o.Open(), content); err != nil {
-			return InFile(file, err)
+	cache := cacheFor(ctx)
+	listed := func(i int) (objstore.Object, error) { return finder.find(Stored{Path: files[i]}, fetchEnds) }
+	size := func(i int) int64 {
+		if o, _ := listed(i); o.Size <= maxWholeFile { // fetch returns the error
+			return o.Size
 		}
+		return 0
+	}
+	fetch := func(_ context.Context, i int) ([]byte, error) {
+		o, err := listed(i)
+		if err != nil {
+			return nil, err
+		} else if o.Size > maxWholeFile {
+			return nil, fetchEnds(o)
+		}
+		return cache.fetch(o)
+	}
+	r.ahead = task.NewAhead(ctx, finder.Limits(), len(files), size, fetch)
+	return r
+}
+
+// next calls read with the content of the next file.
+func (r *logReader) next(read func(sor.Source) error) error {
+	file := r.files[0]
+	r.files = r.files[1:]
+	if r.ahead != nil {
+		if content, err := r.ahead.Next(); err != nil {
+			return InFile(file, err)
+		} else if content != nil {
+			return InFile(file, read(bytes.NewReader(content)))
+		}
+	}
+	return r.finder.WithFile(Stored{Path: file}, read)
+}
+
+func (r *logReader) close() {
+	if r.ahead != nil {
+		r.ahead.Close()
+	}
+}
+
+// fetch returns the content of a file, and keeps it. c may be nil.
+func (c *LogCache) fetch(o objstore.Object) ([]byte, error) {
+	if c == nil {
+		return fetchWhole(o)
+	} else if content := c.get(o); content != nil {
+		return content, nil
+	}
+	content, err := fetchWhole(o)
+	if err == nil {
 		c.put(o, content)
 	}
-	return InFile(file, read(bytes.NewReader(content)))
+	return content, err
 }
 
-// get returns the content of a file, or nil. c may be nil.
+// get returns the content of a file, or nil.
 func (c *LogCache) get(o objstore.Object) []byte {
-	if c == nil {
-		return nil
-	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.files[logFile{o.Address, o.Version, o.Size}]

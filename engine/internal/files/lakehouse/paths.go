@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path"
@@ -59,29 +58,6 @@ func lookUp(ctx context.Context, file string) (objstore.Object, error) {
 	return objstore.Object{}, fmt.Errorf("open %s: %w", objstore.Name(file), fs.ErrNotExist)
 }
 
-// WithFile calls read with the bytes of a file, as they are stored. ctx must end.
-func WithFile(ctx context.Context, file string, read func(sor.Source) error) error {
-	if objstore.Is(file) {
-		o, err := lookUp(ctx, file)
-		if err != nil {
-			return err
-		}
-		return InFile(file, read(o.Open()))
-	}
-	info, err := os.Stat(file)
-	if err != nil {
-		return fmt.Errorf("open %s: %w", file, errors.Unwrap(err))
-	} else if !info.Mode().IsRegular() {
-		return fmt.Errorf("%s is not a plain file", file)
-	}
-	f, err := os.Open(file)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	return InFile(file, read(io.NewSectionReader(f, 0, info.Size())))
-}
-
 // InFile adds the name of a file to an error, unless that is nil.
 func InFile(file string, err error) error {
 	if err == nil {
@@ -93,8 +69,8 @@ func InFile(file string, err error) error {
 // escape makes a pattern that matches only the string itself.
 var escape = strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`)
 
-// List returns the files in a directory whose names match a pattern. The directory need not exist.
-func List(ctx context.Context, dir, pattern string) (files []string, err error) {
+// list is Finder.List before the format of a table is known.
+func list(ctx context.Context, dir, pattern string) (files []string, err error) {
 	if objstore.Is(dir) {
 		var found string
 		if found, err = objstore.Find(ctx, objstore.Parse(escape.Replace(dir)+"/"+pattern)); err == nil {

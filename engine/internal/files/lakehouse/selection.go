@@ -54,36 +54,44 @@ func (c Choice) Files(m int, files []*File) (chosen []int) {
 	return chosen
 }
 
-// Select returns the files that pass a filter, or all if it is nil. ctx must end.
-func (s *Snapshot) Select(ctx context.Context, filter Filter) (*Selection, error) {
-	sel, chosen := &Selection{Snapshot: s, Choice: make(Choice, len(s.Manifests))}, make([][]*File, len(s.Manifests))
-	err := InParallel(ctx, len(s.Manifests), func(m int) error {
-		if filter != nil && !filter.Manifest(m, s.Manifests[m].Summary) {
-			return nil
-		}
-		files, err := s.Manifests[m].Read(ctx)
-		if err != nil {
-			return err
-		}
-		bitmap := make([]byte, (len(files)+7)/8)
-		choose := func(i int) {
-			bitmap[i/8] |= 1 << (i % 8)
-			sel.Choice[m], chosen[m] = bitmap, append(chosen[m], files[i])
-		}
-		if filter == nil {
-			for i := range files {
-				choose(i)
-			}
-			return nil
-		}
-		for _, i := range filter.Files(m, files) {
+// add adds the files of a manifest that pass a filter, which may be nil, and returns them.
+func (c Choice) add(m int, files []*File, filter Filter) (chosen []*File) {
+	bitmap := make([]byte, (len(files)+7)/8)
+	choose := func(i int) {
+		bitmap[i/8] |= 1 << (i % 8)
+		c[m], chosen = bitmap, append(chosen, files[i])
+	}
+	if filter == nil {
+		for i := range files {
 			choose(i)
 		}
-		return nil
-	})
-	for _, files := range chosen {
-		sel.files = append(sel.files, files...)
+		return chosen
 	}
+	for _, i := range filter.Files(m, files) {
+		choose(i)
+	}
+	return chosen
+}
+
+// Select returns the files that pass a filter, or all if it is nil. ctx must end.
+func (s *Snapshot) Select(ctx context.Context, filter Filter) (*Selection, error) {
+	sel := &Selection{Snapshot: s, Choice: make(Choice, len(s.Manifests))}
+	var needed []int
+	for m := range s.Manifests {
+		if filter == nil || filter.Manifest(m, s.Manifests[m].Summary) {
+			needed = append(needed, m)
+		}
+	}
+	var deletes task.Group
+	// A statement whose files are cached needs no deletes, so they must not cost it a round trip.
+	if !s.finder.isLocal && needed != nil && len(needed)+len(s.DeleteManifests) <= maxRequests {
+		deletes.Go(func() error {
+			s.finder.prefetch(s.DeleteManifests)
+			return nil
+		})
+	}
+	err := sel.choose(ctx, needed, filter)
+	err = cmp.Or(err, deletes.Wait())
 	for _, f := range sel.files {
 		err = cmp.Or(err, f.Refusal)
 	}
@@ -94,6 +102,28 @@ func (s *Snapshot) Select(ctx context.Context, filter Filter) (*Selection, error
 		return nil, errReading(s.Format, s.Root, err)
 	}
 	return sel, nil
+}
+
+// choose reads some manifests, and adds those of their files that pass a filter, which may be nil.
+func (s *Selection) choose(ctx context.Context, manifests []int, filter Filter) error {
+	size := func(i int) int64 { return s.Manifests[manifests[i]].Size }
+	read := func(ctx context.Context, i int) ([]*File, error) {
+		files, err := s.Manifests[manifests[i]].Read(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return s.Choice.add(manifests[i], files, filter), nil
+	}
+	chosen := task.NewAhead(ctx, s.finder.Limits(), len(manifests), size, read)
+	defer chosen.Close()
+	for range manifests {
+		files, err := chosen.Next()
+		if err != nil {
+			return err
+		}
+		s.files = append(s.files, files...)
+	}
+	return ctx.Err()
 }
 
 // find looks up the files of a table at a URL. Those with a size need no request.
@@ -115,7 +145,7 @@ func (s *Selection) find(ctx context.Context) error {
 	if err := objstore.Assume(ctx, sized); err != nil {
 		return err
 	}
-	return InParallel(ctx, len(others), func(i int) error {
+	return s.finder.request(len(others), func(i int) error {
 		_, err := lookUp(ctx, others[i])
 		return err
 	})
@@ -139,12 +169,6 @@ func (s *Selection) checkAssumed() error {
 	})
 }
 
-// InParallel calls f with the numbers below n, several at a time, until one fails.
-func InParallel(ctx context.Context, n int, f func(i int) error) error {
-	const requests = 16
-	return task.ForEach(ctx, requests, n, func(_ context.Context, _, i int) error { return f(i) })
-}
-
 // Digest distinguishes the selections that have the same Commit. It is the same on all nodes.
 func (s *Selection) Digest() uint64 {
 	h := xxh3.New()
@@ -157,6 +181,14 @@ func (s *Selection) Open() (*sor.Input, error) {
 	if len(s.files) == 0 {
 		return sor.FromSource(s.Root, strings.NewReader("")), nil
 	}
+	var deletes task.Group
+	if !s.finder.isLocal {
+		deletes.Go(func() error {
+			s.finder.prefetch(s.DeleteFiles(s.ctx, s.files))
+			return nil
+		})
+	}
+	defer deletes.Wait() // Reader meets its errors again
 	if err := s.checkAssumed(); err != nil {
 		return nil, errReading(s.Format, s.Root, err)
 	}

@@ -24,16 +24,22 @@ type Snapshot struct {
 	Manifests []Manifest
 	// Delete marks the deleted rows of some files. It asks reserve before it takes much memory.
 	Delete func(ctx context.Context, files []*OpenFile, reserve func(bytes int64) error) error
+	// DeleteFiles returns the files that Delete would read, and DeleteManifests has those that it
+	// needs to tell. Both only serve to fetch them early.
+	DeleteFiles     func(ctx context.Context, files []*File) []Stored
+	DeleteManifests []Stored
 
 	Warnings []string // about the choice of the version
 
-	found []string // URLs that the statement has looked up, in order
+	finder *Finder
+	found  []string // URLs that the statement has looked up, in order
 }
 
 // Manifest is a list of data files.
 type Manifest struct {
 	Summary Summary // nil if nothing is known
 	Count   int     // the number of files; 0 if unknown
+	Size    int64   // bytes; 0 if unknown
 	// Read returns the files, always in the same order. Several manifests are read at a time.
 	Read func(context.Context) ([]*File, error)
 }
