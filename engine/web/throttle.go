@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/eau2db/eau2/internal/system/machine"
 )
 
 const (
@@ -21,12 +23,12 @@ const (
 // that it is busy, the limit is halved, and then grows by at most one in a round trip (additive
 // increase, multiplicative decrease, as in TCP).
 type throttle struct {
-	limit    float64
-	wasBusy  bool
-	halvings int // a request from before the last one does not halve the limit again
-	running  int
-	waiting  []chan struct{} // oldest first; each is closed when its request counts as running
-	used     time.Time
+	limit, most float64
+	wasBusy     bool
+	halvings    int // a request from before the last one does not halve the limit again
+	running     int
+	waiting     []chan struct{} // oldest first; each is closed when its request counts as running
+	used        time.Time
 }
 
 var throttles = struct {
@@ -58,7 +60,8 @@ func enqueue(server string) (*throttle, chan struct{}) {
 	t := throttles.byServer[server]
 	if t == nil || t.isStale() {
 		maps.DeleteFunc(throttles.byServer, func(_ string, t *throttle) bool { return t.isStale() })
-		t = &throttle{limit: initialRequests}
+		most := float64(max(min(maxRequests, machine.OpenFiles()/4), 1)) // each has a descriptor
+		t = &throttle{limit: min(initialRequests, most), most: most}
 		throttles.byServer[server] = t
 	}
 	turn := make(chan struct{})
@@ -97,9 +100,9 @@ func (t *throttle) finish(halvings int, err error) {
 		t.limit, t.wasBusy, t.halvings = max(min(t.limit, float64(t.running))/2, 1), true, halvings+1
 	case err != nil:
 	case t.wasBusy:
-		t.limit = min(t.limit+1/max(t.limit, slowGrowth), maxRequests)
+		t.limit = min(t.limit+1/max(t.limit, slowGrowth), t.most)
 	default:
-		t.limit = min(t.limit+1, maxRequests)
+		t.limit = min(t.limit+1, t.most)
 	}
 	t.running, t.used = t.running-1, time.Now()
 	t.admit()

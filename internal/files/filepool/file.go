@@ -62,6 +62,14 @@ func (f *File) ReadAt(b []byte, at int64) (int, error) {
 	return n, err
 }
 
+// WithOpen implements prefetch.Local.
+func (f *File) WithOpen(use func(*os.File)) {
+	if open, _, err := f.acquire(); err == nil { // a read reports the error
+		defer f.release(nil)
+		use(open)
+	}
+}
+
 // IsUnreadable reports whether reads would fail because the file has changed or could not be opened
 // again.
 func (f *File) IsUnreadable() bool {

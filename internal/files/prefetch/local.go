@@ -1,16 +1,17 @@
 package prefetch
 
 import (
+	"os"
 	"slices"
-	"syscall"
 )
 
 // A local file has no blocks. A plan tells the kernel to read its ranges into the page cache, which
 // reads ahead only after a reader that goes straight on.
 
-// Local is a local file, such as an os.File. It must be comparable.
+// Local is a local file other than an os.File. It must be comparable.
 type Local interface {
-	SyscallConn() (syscall.RawConn, error)
+	// WithOpen calls use with the open file, unless that fails.
+	WithOpen(use func(*os.File))
 }
 
 // IsCold reports whether the page cache lacks the end of some of the ranges of local files. It does
@@ -36,11 +37,15 @@ func (p *Plan) advise(ranges []Range) {
 
 // withDescriptor calls use if r is of an open local file.
 func (r Range) withDescriptor(use func(fd int)) {
-	f, ok := r.File.(Local)
-	if !ok {
-		return
+	control := func(f *os.File) {
+		if raw, err := f.SyscallConn(); err == nil {
+			_ = raw.Control(func(fd uintptr) { use(int(fd)) }) // a closed file needs no advice
+		}
 	}
-	if raw, err := f.SyscallConn(); err == nil {
-		_ = raw.Control(func(fd uintptr) { use(int(fd)) }) // a closed file needs no advice
+	switch f := r.File.(type) {
+	case *os.File:
+		control(f)
+	case Local:
+		f.WithOpen(control)
 	}
 }

@@ -3,6 +3,7 @@ package prefetch
 import (
 	"cmp"
 	"io"
+	"os"
 	"slices"
 )
 
@@ -28,7 +29,7 @@ func resolve(dst []Range, ranges ...Range) []Range {
 			dst = resolve(dst, Range{outer, at + r.At, min(r.N, size-r.At)})
 		case Joined:
 			dst = resolve(dst, f.AppendRanges(nil, r.At, r.N)...)
-		case *File, Local:
+		case *File, *os.File, Local:
 			if r.N > 0 {
 				dst = append(dst, r)
 			}
