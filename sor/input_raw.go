@@ -19,7 +19,7 @@ type Raw struct {
 	text Source // set for a regular file
 	own  bool
 
-	scans []*prefetch.Scan // those of the readers of a remote file
+	remote *prefetch.Scan // that of the latest reader of a remote file
 }
 
 // OpenRaw opens the file that Open would open.
@@ -75,21 +75,17 @@ func (r *Raw) look() error {
 // become shorter.
 func (r *Raw) Reader(ctx context.Context) io.Reader {
 	if r.text != nil {
+		r.remote.Close()
 		// Some callers read only the beginning.
-		remote := prefetch.NewScan(ctx, []prefetch.Range{{File: r.text, N: r.Size}}, prefetch.Options{MayStop: true})
-		if remote != nil {
-			r.scans = append(r.scans, remote)
-		}
-		return &interrupted{ctx, remote.Follow(&sourceReader{source: r.text}, nil)}
+		r.remote = prefetch.NewScan(ctx, []prefetch.Range{{File: r.text, N: r.Size}}, prefetch.Options{MayStop: true})
+		return &interrupted{ctx, r.remote.Follow(&sourceReader{source: r.text}, nil)}
 	}
 	return &interrupted{ctx, interruptible(ctx, r.file)}
 }
 
 // Close closes the file.
 func (r *Raw) Close() error {
-	for _, s := range r.scans {
-		s.Close()
-	}
+	r.remote.Close()
 	if !r.own {
 		return nil
 	}

@@ -54,13 +54,13 @@ func (site) List(ctx context.Context, address objstore.Address, direct bool) ([]
 	if direct {
 		client = directClient
 	}
-	server := ""
+	var to server
 	if u, err := url.Parse(address.Reveal()); err == nil { // newRequest reports an error
-		server = u.Host
+		to.host = u.Host
 	}
 	f.get = func(ctx context.Context, s span, read func(http.Header, io.Reader) error) error {
 		return retry(ctx, func() error {
-			return throttled(ctx, server, func() error { return get(ctx, client, address, s, read) })
+			return throttled(ctx, to, func() error { return get(ctx, client, address, s, read) })
 		})
 	}
 	first, err := f.probe(ctx, wasRecent(address))
@@ -86,6 +86,9 @@ func get(ctx context.Context, client *http.Client, address objstore.Address, s s
 		return err
 	}
 	defer answer.Body.Close()
+	if !answer.Close {
+		noteKeepAlive(request.URL.Host)
+	}
 	switch got, _, ok := contentRange(answer.Header); answer.StatusCode {
 	case http.StatusPartialContent:
 		if !ok {

@@ -153,6 +153,10 @@ func TestScansOfRemoteFiles(t *testing.T) {
 			}
 		}
 	})
+	t.Run("send many requests to a server that keeps its connections", func(t *testing.T) {
+		s.reset(12, nil)
+		run(t, engine.Options{Threads: 1}, "SELECT SUM(k) FROM '@/a.csv'")
+	})
 	t.Run("load", func(t *testing.T) {
 		for name, size := range sizes {
 			s.reset(4, nil)

@@ -7,12 +7,16 @@ import (
 	"sync"
 	"time"
 
+	"github.com/eau2db/eau2/internal/files/prefetch"
 	"github.com/eau2db/eau2/internal/system/machine"
 )
 
 const (
 	// A server gets initialRequests at a time, and one more for each response, up to maxRequests.
-	initialRequests, maxRequests = 32, 256
+	initialRequests, maxRequests = prefetch.MaxRequests, 256
+	// smallRequests is the limit of a web server until it has kept a connection open. A simple one
+	// takes a new connection for each request, and drops those beyond a backlog of five.
+	smallRequests = 6
 	// slowGrowth is the least number of responses after which a busy server gets one more.
 	slowGrowth = 16
 	// rememberTime is how long the limit of an idle server is kept.
@@ -24,6 +28,7 @@ const (
 // increase, multiplicative decrease, as in TCP).
 type throttle struct {
 	limit, most float64
+	mayBeSmall  bool
 	wasBusy     bool
 	halvings    int // a request from before the last one does not halve the limit again
 	running     int
@@ -31,14 +36,17 @@ type throttle struct {
 	used        time.Time
 }
 
+// server names a throttle. bucket is "" for a web server.
+type server struct{ host, bucket string }
+
 var throttles = struct {
 	sync.Mutex // guards the throttles, too
-	byServer   map[string]*throttle
-}{byServer: map[string]*throttle{}}
+	byServer   map[server]*throttle
+}{byServer: map[server]*throttle{}}
 
 // throttled calls try, which sends one request, as soon as the limit of a server allows that.
-func throttled(ctx context.Context, server string, try func() error) (err error) {
-	t, turn := enqueue(server)
+func throttled(ctx context.Context, to server, try func() error) (err error) {
+	t, turn := enqueue(to)
 	select {
 	case <-turn:
 	case <-ctx.Done():
@@ -54,15 +62,15 @@ func throttled(ctx context.Context, server string, try func() error) (err error)
 }
 
 // enqueue returns the throttle of a server, and a channel that is closed when a request may be sent.
-func enqueue(server string) (*throttle, chan struct{}) {
+func enqueue(to server) (*throttle, chan struct{}) {
 	throttles.Lock()
 	defer throttles.Unlock()
-	t := throttles.byServer[server]
+	t := throttles.byServer[to]
 	if t == nil || t.isStale() {
-		maps.DeleteFunc(throttles.byServer, func(_ string, t *throttle) bool { return t.isStale() })
+		maps.DeleteFunc(throttles.byServer, func(_ server, t *throttle) bool { return t.isStale() })
 		most := float64(max(min(maxRequests, machine.OpenFiles()/4), 1)) // each has a descriptor
-		t = &throttle{limit: min(initialRequests, most), most: most}
-		throttles.byServer[server] = t
+		t = &throttle{limit: min(initialRequests, most), most: most, mayBeSmall: to.bucket == ""}
+		throttles.byServer[to] = t
 	}
 	turn := make(chan struct{})
 	t.waiting = append(t.waiting, turn)
@@ -74,9 +82,22 @@ func (t *throttle) isStale() bool { return t.running == 0 && time.Since(t.used) 
 
 // admit lets the oldest requests run, as far as the limit allows.
 func (t *throttle) admit() {
-	for len(t.waiting) > 0 && t.running < int(t.limit) {
+	limit := int(t.limit)
+	if t.mayBeSmall {
+		limit = min(limit, smallRequests)
+	}
+	for len(t.waiting) > 0 && t.running < limit {
 		close(t.waiting[0])
 		t.waiting, t.running = t.waiting[1:], t.running+1
+	}
+}
+
+// noteKeepAlive notes that a web server has kept a connection open.
+func noteKeepAlive(host string) {
+	throttles.Lock()
+	defer throttles.Unlock()
+	if t := throttles.byServer[server{host: host}]; t != nil {
+		t.mayBeSmall = false
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 )
 
 // crowd sends requests with 64 goroutines to a server that takes some at a time, in simulated time.
-func crowd(t *testing.T, server string, takes int64, requests int) (refused, most int64) {
+func crowd(t *testing.T, to server, takes int64, requests int) (refused, most int64) {
 	var now, peak, refusals atomic.Int64
 	var all sync.WaitGroup
 	try := func() error {
@@ -30,14 +30,14 @@ func crowd(t *testing.T, server string, takes int64, requests int) (refused, mos
 	for range 64 {
 		all.Go(func() {
 			for range requests / 64 {
-				if err := retry(t.Context(), func() error { return throttled(t.Context(), server, try) }); err != nil {
+				if err := retry(t.Context(), func() error { return throttled(t.Context(), to, try) }); err != nil {
 					t.Errorf("%d at a time: %v", takes, err)
 				}
 			}
 		})
 	}
 	all.Wait()
-	delete(throttles.byServer, server)
+	delete(throttles.byServer, to)
 	return refusals.Load(), peak.Load()
 }
 
@@ -46,7 +46,7 @@ func TestABusyServerGetsFewerRequests(t *testing.T) {
 	for takes, mostRefused := range map[int64]int64{1: requests / 4, 4: requests / 8, 16: requests / 8, 64: 0} {
 		nodetest.Bubble(t, func(t *testing.T) {
 			began := time.Now()
-			refused, most := crowd(t, t.Name(), takes, requests)
+			refused, most := crowd(t, server{t.Name(), "bucket"}, takes, requests)
 			best := time.Duration(requests/takes) * 30 * time.Millisecond
 			if refused > mostRefused || most < takes || time.Since(began) > 2*best+2*time.Second {
 				t.Errorf("%d at a time: %d refusals, up to %d at once, %v", takes, refused, most, time.Since(began))
@@ -55,16 +55,25 @@ func TestABusyServerGetsFewerRequests(t *testing.T) {
 	}
 }
 
+func TestAWebServerGetsFewRequestsUntilItKeepsAConnection(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
+		if _, most := crowd(t, server{host: t.Name()}, 64, 128); most != smallRequests {
+			t.Errorf("%d at once", most)
+		}
+	})
+}
+
 func TestACancelledRequestLeavesTheQueue(t *testing.T) {
 	nodetest.Bubble(t, func(t *testing.T) {
-		defer delete(throttles.byServer, t.Name())
+		to := server{t.Name(), "bucket"}
+		defer delete(throttles.byServer, to)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		var all sync.WaitGroup
 		var sent atomic.Int64
 		for range 2 * initialRequests {
 			all.Go(func() {
-				_ = throttled(ctx, t.Name(), func() error {
+				_ = throttled(ctx, to, func() error {
 					sent.Add(1)
 					time.Sleep(time.Minute)
 					return ctx.Err()
@@ -72,7 +81,7 @@ func TestACancelledRequestLeavesTheQueue(t *testing.T) {
 			})
 		}
 		all.Wait()
-		if left := throttles.byServer[t.Name()]; sent.Load() != initialRequests || left.running+len(left.waiting) > 0 {
+		if left := throttles.byServer[to]; sent.Load() != initialRequests || left.running+len(left.waiting) > 0 {
 			t.Errorf("%d were sent, and %d still count", sent.Load(), left.running+len(left.waiting))
 		}
 	})

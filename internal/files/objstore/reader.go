@@ -55,10 +55,9 @@ func (s *source) Fetch(ctx context.Context, p []byte, at int64) error {
 		return context.Canceled
 	}
 	// A file that stays open outlasts the statement that has found it, and which releases it.
-	if done := needed.Done(); s.Release != nil {
-		if last := s.released.Swap(&done); last == nil || *last != done {
-			context.AfterFunc(needed, s.Release)
-		}
+	done := needed.Done()
+	if last := s.released.Swap(&done); s.Release != nil && (last == nil || *last != done) {
+		context.AfterFunc(needed, s.Release)
 	}
 	if s.Size > smallFile || !c.hasRoom(s.Size) {
 		return c.fetch(ctx, &s.Object, p, at)
