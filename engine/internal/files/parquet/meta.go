@@ -263,6 +263,7 @@ type columnChunk struct {
 	limited    *limited // nil unless File.Limit has cut the row group
 	external   bool     // the pages are in another file
 	encodings  uint32   // a bit for each that the pages use
+	pages      int      // the number of data pages; 0 if not known
 	stats      statistics
 
 	offset, index, bloom, bloomSize int64 // only Metadata shows these; 0 if absent
@@ -418,6 +419,8 @@ func (t *thrift) columnMeta(c *columnChunk) {
 			c.dict = t.int()
 		case structField | 12:
 			t.statistics(&c.stats)
+		case structsField | 13:
+			t.list(func() { c.pages += t.dataPages() })
 		case intField | 14:
 			c.bloom = t.int()
 		case intField | 15:
@@ -434,6 +437,26 @@ func (t *thrift) columnMeta(c *columnChunk) {
 		}
 		return true
 	})
+}
+
+// dataPages returns the count of a PageEncodingStats, or 0 if that is of other pages.
+func (t *thrift) dataPages() (n int) {
+	var kind pageKind
+	t.fields(0, func(field tag) bool {
+		switch field {
+		case intField | 1:
+			kind = pageKind(t.int())
+		case intField | 3:
+			n = int(min(max(t.int(), 0), maxValues))
+		default:
+			return false
+		}
+		return true
+	})
+	if kind != dataPage && kind != dataPage2 {
+		return 0
+	}
+	return n
 }
 
 func (t *thrift) statistics(s *statistics) {

@@ -17,6 +17,7 @@ type quirks struct {
 	badBounds  bool // values can lie outside the bounds
 	badStrings bool // the same for byte arrays, whose number of NULLs can be wrong, too
 	onePage    bool // a column of a row group is one page, however large
+	cutsTexts  bool // except for strings without a dictionary
 	shortSize  bool // the size of a column lacks the header of its dictionary
 
 	// Many writers have compared the bytes of decimals in a wrong order: parquet-cpp
@@ -39,7 +40,7 @@ func quirksOf(createdBy string) (a quirks) {
 	a.fixedDecimals = slices.Contains([]string{"eau2", "duckdb", "parquet-cpp-arrow", "parquet-mr"}, name)
 	switch name {
 	case "eau2":
-		a.exact = true
+		a.exact, a.onePage, a.cutsTexts = true, true, true
 	case "duckdb":
 		a.ordered = true // DuckDB writes column orders from 1.5 on
 		a.onePage = true

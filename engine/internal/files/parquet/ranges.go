@@ -18,23 +18,28 @@ func (f *File) AppendRanges(dst []prefetch.Range, chunk, col, rows int) []prefet
 	}
 	group := &f.groups[p.group]
 	share := float64(p.lo+rows) / float64(group.rows)
-	if f.quirks.onePage {
-		share = 1
-	}
 	for _, leaf := range n.appendLeaves(nil) {
 		c := &group.columns[leaf.leaf]
-		dst = append(dst, prefetch.Range{File: f.r, At: c.start(), N: c.prefixBytes(share, len(f.leaves))})
+		dst = append(dst, prefetch.Range{File: f.r, At: c.start(), N: f.prefixBytes(c, share)})
 	}
 	return dst
 }
 
 // prefixBytes estimates the bytes of c that have a share of its rows, up to the end of their last
-// page. The file has a number of columns.
-func (c *columnChunk) prefixBytes(share float64, columns int) int64 {
-	const mostPages = 8 << 20 // the bytes of the last pages of all columns
+// page. Too few cost a round trip for each column, and too many only their transfer.
+func (f *File) prefixBytes(c *columnChunk, share float64) int64 {
+	const mostPages = 8 << 20 // the bytes of the last pages of all columns, if they are only guessed
 	dict := min(c.data-c.start(), c.size)
-	page := min(usualPage*float64(c.size)/float64(max(c.plain, c.size, 1)), float64(mostPages/columns))
-	return min(dict+int64(share*float64(c.size-dict)+page), c.size)
+	data := float64(c.size - dict)
+	page := min(usualPage*float64(c.size)/float64(max(c.plain, c.size, 1)), float64(mostPages/len(f.leaves)))
+	isPlainText := c.kind == byteArrays && c.encodings&(1<<rleDictionary) == 0
+	switch {
+	case c.pages > 0:
+		page = 1.25 * data / float64(c.pages)
+	case f.quirks.onePage && !(f.quirks.cutsTexts && isPlainText):
+		page = data
+	}
+	return min(dict+int64(min(share*data+page, data))+readAhead+shortHeader, c.size)
 }
 
 // fetch gets the bytes for some rows of a column of a chunk at once, or for all if rows is nil. It
