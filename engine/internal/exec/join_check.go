@@ -92,10 +92,7 @@ func (c *joinChecks) runOnce(i int) error {
 	if c.err != nil || c.isPassed[i].Load() {
 		return c.err
 	}
-	err := errStreamed
-	if check := c.all[i]; !plan.AnyNode(check.Joins, streamsFile) {
-		err = optimize.CheckJoins(check, c.hasRows)
-	}
+	err := optimize.CheckJoins(c.all[i], c.runPlan)
 	c.isPassed[i].Store(err == nil)
 	if !errors.Is(err, ErrOutOfMemory) {
 		c.err = err
@@ -112,18 +109,14 @@ func streamsFile(n plan.Node) bool {
 	return !isForeign
 }
 
-// hasRows runs an optimized plan to its end, without warnings.
-func (c *joinChecks) hasRows(n plan.Node) (bool, error) {
+// runPlan runs an optimized plan to its end, without warnings.
+func (c *joinChecks) runPlan(n plan.Node) error {
+	if plan.AnyNode(n, streamsFile) {
+		return errStreamed
+	}
 	o := Options{Threads: c.opt.Threads, Memory: c.opt.Memory, Space: c.opt.Space, Trial: c.opt.Trial, AnyOrder: true}
 	if c.opt.Remote != nil {
 		o.Remote = c.opt.Remote.Another()
 	}
-	var some atomic.Bool
-	err := Each(loss.With(c.ctx, nil), n, o, func(_ int, b *vector.Batch) error {
-		if b.Len() > 0 {
-			some.Store(true)
-		}
-		return nil
-	})
-	return some.Load(), err
+	return Each(loss.With(c.ctx, nil), n, o, func(int, *vector.Batch) error { return nil })
 }

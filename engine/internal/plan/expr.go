@@ -52,6 +52,7 @@ type Call struct {
 	Scale *times.Scale
 
 	JoinCheck *JoinCheck // a function.Try tells it of its errors; may be nil
+	Mark      *JoinCheck // package optimize may put the call into a Try with it; nil in its results
 
 	Label *Label // may be nil
 }
@@ -65,7 +66,8 @@ type Cast struct {
 	Kind sqltype.Kind
 	Try  bool // a bad value gives NULL without a warning
 
-	Label *Label // may be nil
+	Label *Label     // may be nil
+	Mark  *JoinCheck // as in a Call
 }
 
 // Logic is AND or OR of two or more BOOL expressions, in three-valued logic. It evaluates them from

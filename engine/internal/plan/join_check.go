@@ -5,16 +5,16 @@ import (
 	"sync/atomic"
 )
 
-// JoinCheck decides whether the errors in the conditions of a group of joins count. These give NULL
-// in place of an error, by calls of function.Try that share the JoinCheck. Package exec then finds
-// out whether the other joins and conditions drop all rows that fail, and else raises the error.
+// JoinCheck decides whether the errors of a join, or of an operator below one, count. Its
+// expressions give NULL in place of an error, by calls of function.Try that share the JoinCheck.
+// Package exec then finds out whether the joins and conditions above it drop all rows that fail,
+// and else raises the error.
 type JoinCheck struct {
-	// Joins is the group before its order was chosen. It is nil on a node that has got a part of the
-	// plan from the coordinator.
+	// Joins is the whole plan before the order of its joins was chosen. It is nil on a node that has
+	// got a part of the plan from the coordinator.
 	Joins Node
-	// Value, unless it is 0, says that the calls compute a column of a subquery in Joins. Package
-	// optimize numbers such values and the relations.
-	Relation, Value int
+	// Site is the number that package optimize gives to the operator in Joins.
+	Site int
 	// HasFailed is set when one of the calls gives NULL for an error.
 	HasFailed atomic.Bool
 }
@@ -45,18 +45,24 @@ func JoinChecks(n Node) (all []*JoinCheck) {
 
 // MapJoinChecks returns n with new JoinChecks, whose Joins f makes from those of the old ones.
 func MapJoinChecks(n Node, f func(Node) Node) Node {
+	checks, joins := map[*JoinCheck]*JoinCheck{}, map[Node]Node{}
 	for _, old := range JoinChecks(n) {
-		mapped := &JoinCheck{Joins: f(old.Joins), Relation: old.Relation, Value: old.Value}
-		replace := func(e Expr) Expr {
-			call, ok := e.(*Call)
-			if !ok || call.JoinCheck != old {
-				return e
-			}
-			c := *call
-			c.JoinCheck = mapped
-			return &c
+		if _, ok := joins[old.Joins]; !ok {
+			joins[old.Joins] = f(old.Joins)
 		}
-		n = Transform(n, func(n Node) Node { return MapExprs(n, func(e Expr) Expr { return Rewrite(e, replace) }) })
+		checks[old] = &JoinCheck{Joins: joins[old.Joins], Site: old.Site}
 	}
-	return n
+	if len(checks) == 0 {
+		return n
+	}
+	replace := func(e Expr) Expr {
+		call, ok := e.(*Call)
+		if !ok || call.JoinCheck == nil {
+			return e
+		}
+		c := *call
+		c.JoinCheck = checks[call.JoinCheck]
+		return &c
+	}
+	return Transform(n, func(n Node) Node { return MapExprs(n, func(e Expr) Expr { return Rewrite(e, replace) }) })
 }

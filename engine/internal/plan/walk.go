@@ -63,7 +63,9 @@ func WithChildren(e Expr, kids []Expr) Expr {
 		c.Args = kids
 		return &c
 	case *Cast:
-		return &Cast{X: kids[0], To: e.To, Kind: e.Kind, Try: e.Try, Label: e.Label}
+		c := *e
+		c.X = kids[0]
+		return &c
 	case *Logic:
 		return &Logic{Or: e.Or, Args: kids}
 	case *Not:

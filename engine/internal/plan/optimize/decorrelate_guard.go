@@ -202,7 +202,7 @@ func hasUnsearchableParams(n plan.Node) bool {
 
 func conditionsOf(n plan.Node) []plan.Expr {
 	switch n.(type) {
-	case *plan.Filter, *plan.Join:
+	case *plan.Scan, *plan.Filter, *plan.Join:
 		return plan.Exprs(n)
 	}
 	return nil

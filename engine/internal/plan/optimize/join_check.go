@@ -7,252 +7,193 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// CheckJoins returns the error of a condition in the Joins of check, or of its Value, if that fails
-// for a row that no other condition drops. A condition does not drop the rows for which it fails
-// itself. hasRows runs an optimized plan to its end.
-func CheckJoins(check *plan.JoinCheck, hasRows func(plan.Node) (bool, error)) error {
-	c := &checker{region: newRegion(newEstimator(Options{})), run: hasRows}
-	c.tableQueries = map[int]tableQuery{}
-	c.add(withoutWarnings(check.Joins), maxRelations)
-	for i := range c.relations {
-		if c.isRepeatable(i) {
-			c.repeatable |= 1 << i
-			c.addTableConds(i)
+// CheckJoins returns the error of an expression at the site of check, if that fails for a row that
+// may change the result. It follows the rows that fail through the operators above the site. These
+// drop a row only by values that depend on no error. run runs an optimized plan to its end.
+func CheckJoins(check *plan.JoinCheck, run func(plan.Node) error) error {
+	c := &checker{run: run, site: check.Site, rows: map[plan.Node]uncertainRows{}, tested: map[plan.Node][]tested{}}
+	n := plan.Transform(PruneColumns(markSites(check.Joins)), forCheck)
+	return c.check(n, func(u uncertainRows) uncertainRows { return u })
+}
+
+// checker is the state of CheckJoins.
+type checker struct {
+	run  func(plan.Node) error
+	site int
+
+	rows   map[plan.Node]uncertainRows // the results of possible
+	tested map[plan.Node][]tested      // those of hasBadValues
+}
+
+// tested says whether an expression fails for some row.
+type tested struct {
+	plan.Expr
+	fails bool
+}
+
+// forCheck returns n in a form that leaves the checker fewer cases.
+func forCheck(n plan.Node) plan.Node {
+	switch n := n.(type) {
+	case *plan.Scan:
+		if n.Filter != nil {
+			return &plan.Filter{Input: operandRows(n), Cond: n.Filter}
+		}
+	case *plan.Join:
+		if n.Kind == plan.Single { // a second match is no error here
+			j := *n
+			j.Kind, j.GuardedKeys = plan.Inner, 0
+			return &j
 		}
 	}
-	if check.Value > 0 {
-		c.addValue(check.Relation, check.Value-1)
-	}
-	for at := range c.relations {
-		if d := c.joins[at]; d != nil {
-			for _, x := range d.checked {
-				if err := c.checkPart(x, at); err != nil {
-					return err
-				}
-			}
+	return n
+}
+
+// check is CheckJoins for a site in n. toResult returns the rows of the result that some rows of n
+// may change.
+func (c *checker) check(n plan.Node, toResult func(uncertainRows) uncertainRows) error {
+	isAtSite := func(e plan.Expr) bool { return markOf(e) != nil && markOf(e).Site == c.site }
+	var done []plan.Expr
+	for _, x := range failingPartsOf(n) {
+		if !plan.AnySubexpr(x, isAtSite) || containsExpr(done, x) || !c.hasBadValues(operandRows(n), x) {
+			continue
+		}
+		done = append(done, x)
+		u := toResult(c.changedBy(n, x))
+		args := make([]plan.Expr, plan.WidthOf(operandRows(n)))
+		for i, col := range plan.ColumnsIn(x) {
+			args[col] = u.args[i]
+		}
+		if err := c.compute(withColumns(x, args), u.rows); err != nil {
+			return err
 		}
 	}
-	for _, cond := range c.conds {
-		for _, x := range cond.checked {
-			if err := c.checkPart(x, len(c.relations)); err != nil {
-				return err
-			}
+	for i, in := range n.Inputs() {
+		if err := c.check(in, func(u uncertainRows) uncertainRows { return toResult(c.changed(n, i, u)) }); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// checker is the state of CheckJoins.
-type checker struct {
-	*region
-	repeatable relations // the others are left out, so they drop no rows
-	run        func(plan.Node) (bool, error)
-
-	good, bad []plan.Expr // the results of hasBadValues
-}
-
-// addValue adds value k of the tableQuery i to the parts that are checked.
-func (c *checker) addValue(i, k int) {
-	x := c.tableQueries[i].values[k]
-	if d := c.joins[i]; d != nil {
-		d.checked = append(d.checked, x)
-		return
+// changedBy returns the rows of n that the errors of x, a part of its expressions, may change.
+func (c *checker) changedBy(n plan.Node, x plan.Expr) uncertainRows {
+	if j, ok := n.(*plan.Join); ok {
+		return c.changedByPairs(j, pairsOf(c.possible(j.Left), c.possible(j.Right)).failingFor(x))
 	}
-	c.conds = append(c.conds, regionCond{Expr: plan.BoolConst(true), uses: 1 << i, checked: []plan.Expr{x}})
+	return c.changed(n, 0, c.possible(n.Inputs()[0]).failingFor(x))
 }
 
-// hasRows optimizes n, which has passed the rules before PushFilters, and runs it.
-func (c *checker) hasRows(n plan.Node) (bool, error) {
+// compute returns the error of x for a row of n.
+func (c *checker) compute(x plan.Expr, n plan.Node) error {
+	n = &plan.Project{Input: n, Exprs: []plan.Expr{x}, Names: []string{"x"}}
+	n = plan.Transform(n, func(n plan.Node) plan.Node { // the query itself has warned
+		return plan.MapExprs(n, func(e plan.Expr) plan.Expr { return plan.Silent(withMarks(e, nil)) })
+	})
 	s := newEstimator(Options{})
-	for _, r := range rules[slices.Index(RuleNames(), "push filters"):] {
+	for _, r := range rules[slices.Index(RuleNames(), "push filters"):] { // n has passed the others
 		n = r.apply(s, n)
 	}
 	return c.run(PushToForeign(n))
 }
 
-// compute returns the error of x for a row of n, which has the columns in order.
-func (c *checker) compute(x plan.Expr, n plan.Node, order []int) error {
-	x = plan.Remap(x, c.positions(order))
-	_, err := c.hasRows(&plan.Project{Input: n, Exprs: []plan.Expr{x}, Names: []string{"x"}})
-	return err
-}
-
-// hasBadValues reports whether x fails for a row of its relation. It is true if that takes a join
-// to find out.
-func (c *checker) hasBadValues(x plan.Expr) bool {
-	switch s := c.usedBy(x); {
-	case s&(s-1) != 0, s&c.dependent != 0, containsExpr(c.bad, x):
-		return true
-	case containsExpr(c.good, x):
+// hasBadValues reports whether x fails for a row of n. It is true if that takes a join to find out.
+func (c *checker) hasBadValues(n plan.Node, x plan.Expr) bool {
+	if !canFailIn(n, x) {
 		return false
 	}
-	if rel, order := c.leaf(c.usedBy(x).first()); c.compute(x, rel, order) != nil {
-		c.bad = append(c.bad, x)
+	switch n := n.(type) {
+	case *plan.Join:
+		width := plan.WidthOf(n.Left)
+		switch side := plan.SideOf(x, width); {
+		case side == plan.LeftSide && !n.KeepRight:
+			return c.hasBadValues(n.Left, x)
+		case side == plan.RightSide && !n.KeepLeft && n.Kind == plan.Inner:
+			return c.hasBadValues(n.Right, plan.Shift(x, -width))
+		}
 		return true
+	case *plan.Filter:
+		if plan.Has[*plan.Join](n) {
+			return c.hasBadValues(n.Input, x)
+		}
+	case *plan.Project:
+		if !refersTo(x, func(i int) bool { return isComputed(n.Exprs[i]) }) {
+			return c.hasBadValues(n.Input, withColumns(x, n.Exprs))
+		}
 	}
-	c.good = append(c.good, x)
-	return false
+	at := slices.IndexFunc(c.tested[n], func(t tested) bool { return plan.Equal(t.Expr, x) })
+	if at >= 0 {
+		return c.tested[n][at].fails
+	}
+	u := c.possible(n)
+	fails := c.compute(withColumns(x, u.values), u.rows) != nil
+	c.tested[n] = append(c.tested[n], tested{x, fails})
+	return fails
 }
 
-// checkPart returns the error of x for a row that nothing else drops. x is a checked part of the
-// join of the dependent relation at, or of another condition if at is no relation.
-func (c *checker) checkPart(x plan.Expr, at int) error {
-	if !c.hasBadValues(x) {
-		return nil
+// value returns e, which is over n, for u, which stands for rows of n. It gives NULL for an error.
+// It also returns the condition under which that value is unknown. parts are those of e that can
+// fail by themselves.
+func (c *checker) value(n plan.Node, u uncertainRows, e plan.Expr, parts ...plan.Expr) (value, unknown plan.Expr) {
+	if !canComputeAgain(e) {
+		return nullFor(e), always
 	}
-	others, all := c.others(x, at)
-	// Relations that only x links are not joined: it is enough that each group of them has a row.
-	own := others.linked(c.usedBy(x), all)
-	joined := func(s relations) (plan.Node, []int) {
-		rows, order := others.joined(s)
-		if d := c.joins[at]; d != nil && d.uses.in(s) && c.mayStopBefore(x, at) {
-			rows = c.unmatched(rows, order, at)
+	var reasons []plan.Expr
+	for _, col := range plan.ColumnsIn(e) {
+		reasons = append(reasons, u.unknown[col])
+	}
+	for _, x := range parts {
+		if u.failing != nil && plan.Equal(x, u.failing) {
+			reasons = append(reasons, always)
+		} else if c.hasBadValues(n, x) {
+			reasons = append(reasons, withColumns(plan.And(mayFail(x), failsFor(x)), u.values))
 		}
-		return rows, order
 	}
-	rows, order := joined(own)
-	rows = filter(rows, []plan.Expr{plan.Remap(c.mayFail(x), c.positions(order))})
-	failure := c.compute(x, rows, order)
-	for rest := all &^ own; rest != 0 && failure != nil; {
-		s := others.linked(rest&-rest, all)
-		rows, _ := joined(s)
-		if some, err := c.hasRows(&plan.Limit{Input: rows, Limit: 1}); !some {
-			return err
-		}
-		rest &^= s
-	}
-	return failure
+	return withColumns(tried(e), u.values), anyOf(reasons...)
 }
 
-// mayStopBefore reports whether the join of the dependent relation at needs only one match, which
-// may come before the row for which x fails. It computes its keys for all rows.
-func (c *checker) mayStopBefore(x plan.Expr, at int) bool {
-	d := c.joins[at]
-	isKey := func(e plan.Expr) bool { return c.isKeyOf(e, 1<<at) && containsExpr(partsOf(e), x) }
-	needsAll := d.written.Kind == plan.Inner || d.written.Kind == plan.Single
-	return !needsAll && c.usedBy(x)&(1<<at) != 0 && !slices.ContainsFunc(plan.Conjuncts(d.on), isKey)
+// condition is value for a condition, which may be nil. mayHold is true where that is true or
+// unknown.
+func (c *checker) condition(n plan.Node, u uncertainRows, cond plan.Expr) (mayHold, unknown plan.Expr) {
+	mayHold, unknown = always, never
+	for _, e := range plan.Conjuncts(cond) {
+		value, isUnknown := c.value(n, u, withoutRecheck(e), partsOf(e)...)
+		mayHold, unknown = plan.And(mayHold, anyOf(value, isUnknown)), anyOf(unknown, isUnknown)
+	}
+	return Simplify(mayHold), unknown
 }
 
-// unmatched returns the rows of n that have no match in the dependent relation at. n has the
-// columns in order.
-func (c *checker) unmatched(n plan.Node, order []int, at int) plan.Node {
-	right, columns := c.leaf(at)
-	var matches []plan.Expr
-	for _, e := range plan.Conjuncts(plan.And(c.joins[at].on, c.joins[at].test)) {
-		matches = append(matches, c.tried(e))
-		for _, x := range c.failingParts(e) { // COALESCE or IS NULL must not make a match of an error
-			matches = append(matches, &plan.Not{X: failsFor(x)})
-		}
+// tried returns e with function.Try around the outermost calls that can fail.
+func tried(e plan.Expr) plan.Expr {
+	switch {
+	case !canFail(e):
+		return e
+	case isRecheck(e):
+		return tried(withoutRecheck(e))
+	case plan.CanFail(e):
+		return try(e)
 	}
-	on := plan.Remap(plan.And(matches...), c.positions(slices.Concat(order, columns)))
-	return &plan.Join{Kind: plan.Anti, Left: n, Right: right, On: on}
-}
-
-// others returns a region with what may drop the rows for which x fails, and its relations. Its
-// conditions cannot fail. x and at are as for checkPart.
-func (c *checker) others(x plan.Expr, at int) (*region, relations) {
-	r := *c.region
-	r.conds, r.joins, r.dependent = nil, map[int]*dependentJoin{}, 0
-	add := func(cond plan.Expr, within relations) {
-		for _, e := range plan.Conjuncts(cond) {
-			uses := c.usedBy(e)
-			if uses.in(within) && canComputeAgain(e) && !containsExpr(partsOf(e), x) {
-				r.conds = append(r.conds, regionCond{Expr: c.trueOrFailing(e), uses: uses})
-			}
-		}
-	}
-	// The result of a dependent join that fails is unknown, so what uses it drops no row. Later joins
-	// that may fail are left out likewise. Earlier ones have passed their own checks.
-	known := c.repeatable &^ (1 << at)
-	for i := range c.relations {
-		d := c.joins[i]
-		if d == nil || known&(1<<i) == 0 {
-			continue
-		}
-		isUnchecked := c.failingParts(plan.And(d.on, d.test)) != nil && !canRunAgain(d.written)
-		mayFail := isUnchecked || i > at && slices.ContainsFunc(d.checked, c.hasBadValues)
-		if mayFail || !d.uses.in(known) {
-			known &^= 1 << i
-			continue
-		}
-		written := *d.written
-		if written.Kind == plan.Single { // a second match is no error here
-			written.Kind, written.GuardedKeys = plan.Inner, 0
-		}
-		r.joins[i] = &dependentJoin{written: &written, on: c.tried(d.on), test: c.tried(d.test), uses: d.uses}
-		r.dependent |= 1 << i
-	}
-	for _, cond := range c.conds {
-		add(cond.Expr, known)
-	}
-	if d := c.joins[at]; d != nil {
-		known |= c.repeatable & (1 << at)
-		add(plan.And(d.on, trueOrNull(d.test)), known) // a test that is NULL changes the mark, too
-	}
-	return &r, known
-}
-
-// trueOrFailing returns a condition that is true where cond is true or fails.
-func (c *checker) trueOrFailing(cond plan.Expr) plan.Expr {
-	alternatives := []plan.Expr{c.tried(withoutRecheck(cond))}
-	for _, x := range c.failingParts(cond) {
-		if c.hasBadValues(x) {
-			alternatives = append(alternatives, plan.And(c.mayFail(x), failsFor(x)))
-		}
-	}
-	return plan.Or(alternatives...)
+	return mapChildren(e, tried)
 }
 
 // failsFor returns a condition that is true just where x fails.
 func failsFor(x plan.Expr) plan.Expr { return &plan.IsNull{X: try(&plan.IsNull{X: x})} }
 
-// trueOrNull returns a condition that is true where test, which may be nil, is true or NULL.
-func trueOrNull(test plan.Expr) plan.Expr {
-	var conds []plan.Expr
-	for _, e := range plan.Conjuncts(test) {
-		alternatives := []plan.Expr{e}
-		for _, x := range partsOf(e) {
-			alternatives = append(alternatives, &plan.IsNull{X: x})
-		}
-		conds = append(conds, plan.Or(alternatives...))
-	}
-	return plan.And(conds...)
-}
-
-// mayFail returns a condition that is true where x fails, and where a call in it is NULL. It takes
-// less time than an exact one.
-func (c *checker) mayFail(x plan.Expr) plan.Expr {
+// mayFail returns a condition that is true where an error of x may change its value, and for few
+// other rows. It takes less time than failsFor.
+func mayFail(x plan.Expr) plan.Expr {
 	var nulls []plan.Expr
-	plan.Walk(c.tried(x), func(e plan.Expr) bool {
+	plan.Walk(tried(x), func(e plan.Expr) bool {
 		isTried := plan.CallOf(function.Try, e) != nil
 		if isTried {
 			nulls = append(nulls, &plan.IsNull{X: e})
 		}
 		return !isTried
 	})
-	return plan.Or(nulls...)
-}
-
-// joined returns the joins and conditions of the relations in s, and their columns. It tests all
-// conditions after the joins, which are in the order of the query.
-func (r *region) joined(s relations) (plan.Node, []int) {
-	t := &joinTree{set: s & -s}
-	for rest := s &^ t.set; rest != 0; rest &= rest - 1 {
-		t = &joinTree{set: t.set | rest&-rest, left: t, right: &joinTree{set: rest & -rest}}
-	}
-	onlyJoins := *r
-	onlyJoins.conds = nil
-	n, order := onlyJoins.build(t)
-	var conds []plan.Expr
-	for _, c := range r.conds {
-		if c.uses.in(s) {
-			conds = append(conds, plan.Remap(c.Expr, r.positions(order)))
+	cond := plan.Or(nulls...)
+	plan.EachColumn(x, func(c *plan.Column) {
+		if rejectsNulls(&plan.Not{X: &plan.IsNull{X: x}}, func(col int) bool { return col == c.Index }) {
+			cond = plan.And(&plan.Not{X: &plan.IsNull{X: c}}, cond)
 		}
-	}
-	return filter(n, conds), order
-}
-
-// withoutWarnings returns a plan with the rows of n that leaves the warnings to n.
-func withoutWarnings(n plan.Node) plan.Node {
-	return plan.Transform(n, func(n plan.Node) plan.Node { return plan.MapExprs(n, plan.Silent) })
+	})
+	return cond
 }

@@ -15,7 +15,7 @@ type regionCond struct {
 	fails        bool
 	hasPrefilter bool         // until then, its prefilter may be tested
 	keys         []failingKey // the operands that can fail, if it is an equality between relations
-	checked      []plan.Expr  // its failingParts whose errors CheckJoins raises
+	checked      []plan.Expr  // its checkedParts, whose errors CheckJoins raises
 
 	isPrefiltered, done bool // how far build has come
 }
@@ -54,7 +54,7 @@ func (r *region) addConds(cond plan.Expr, n plan.Node, in flattened) {
 		c.keys = r.failingKeys(c.Expr, e, n, in, canComputeAgain(cond))
 		c.needs, c.checked = c.uses|waitedFor(c.keys), checkedKeys(c.keys)
 		if c.keys == nil && canComputeAgain(cond) && canRunAgain(n) {
-			c.checked = r.failingParts(c.Expr)
+			c.checked = r.checkedParts(c.Expr)
 		}
 		conds[i] = c
 	}
@@ -124,7 +124,7 @@ func (r *region) guardDependent(d *dependentJoin, left flattened) {
 		fails = fails || r.canFail(e) && !r.isKeyOf(e, left.all)
 	}
 	d.needs, d.checked = d.uses|waitedFor(d.keys), checkedKeys(d.keys)
-	if parts := r.failingParts(plan.And(d.on, d.test)); parts != nil && canRunAgain(j) {
+	if parts := r.checkedParts(plan.And(d.on, d.test)); parts != nil && canRunAgain(j) {
 		d.checked = parts
 	}
 	mayMatchTwice := func() bool { return j.Kind == plan.Single && !r.estimator.matchesOnce(j) }
@@ -216,7 +216,7 @@ func (r *region) takeConds(t *joinTree) (on, after []plan.Expr) {
 			on = append(on, e)
 		}
 	}
-	if last != nil && !r.isPart && r.dropping(r.all()).in(t.set) { // nothing else can drop its rows
+	if last != nil && r.dropping(r.all()).in(t.set) { // nothing else here can drop its rows
 		after[len(after)-1] = last
 	}
 	return on, after

@@ -3,7 +3,6 @@ package optimize
 import (
 	"slices"
 
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -12,14 +11,20 @@ import (
 // checked like this if the rows for which the query computes it can be computed again. The others
 // wait for the joins that are written before them, and fail at once.
 
-// failingParts returns the conditions in cond that can fail, and of comparisons the operands.
-func (r *region) failingParts(cond plan.Expr) (parts []plan.Expr) {
-	for _, e := range plan.Conjuncts(cond) {
-		for _, x := range partsOf(e) {
-			if r.usedBy(x) != 0 && r.canFail(x) {
-				parts = append(parts, x)
-			}
+// checkedParts returns the partsOfAll of cond that can fail, and have a check.
+func (r *region) checkedParts(cond plan.Expr) (parts []plan.Expr) {
+	for _, x := range partsOfAll(cond) {
+		if r.usedBy(x) != 0 && r.canFail(x) && isMarked(x) {
+			parts = append(parts, x)
 		}
+	}
+	return parts
+}
+
+// partsOfAll returns the partsOf each condition in cond, which may be nil.
+func partsOfAll(cond plan.Expr) (parts []plan.Expr) {
+	for _, e := range plan.Conjuncts(cond) {
+		parts = append(parts, partsOf(e)...)
 	}
 	return parts
 }
@@ -53,7 +58,7 @@ type failingKey struct {
 // joins of within. mayCheck says that the conditions beside it can be computed again.
 func (r *region) newFailingKey(x plan.Expr, input plan.Node, within relations, mayCheck bool) failingKey {
 	uses := r.usedBy(x)
-	k := failingKey{Expr: x, guard: r.guard(uses, within), isChecked: mayCheck && canRunAgain(input)}
+	k := failingKey{Expr: x, guard: r.guard(uses, within), isChecked: mayCheck && isMarked(x) && canRunAgain(input)}
 	k.waits = !k.isChecked || plan.Has[*plan.Read](input) // a check would read the whole file again
 	if k.waits || k.guard == uses {
 		return k
@@ -129,12 +134,6 @@ func checkedKeys(keys []failingKey) (checked []plan.Expr) {
 	return checked
 }
 
-// isRepeatable reports whether a plan of its own can compute relation i and its join once more.
-func (r *region) isRepeatable(i int) bool {
-	d := r.joins[i]
-	return canRunAgain(r.relations[i]) && (d == nil || canComputeAgain(d.on, d.test))
-}
-
 // canRunAgain reports whether a plan of its own can compute the rows of n once more.
 func canRunAgain(n plan.Node) bool {
 	return !plan.ReadsWorking(n) && !plan.AnyNode(n, func(n plan.Node) bool {
@@ -164,46 +163,8 @@ func (r *region) withChecks(cond plan.Expr, parts []plan.Expr) plan.Expr {
 		return cond
 	}
 	if containsExpr(parts, cond) {
-		return r.tried(cond)
+		rows, order := r.crossJoin(r.usedBy(cond))
+		return plan.Remap(withChecks(rows, plan.Remap(cond, r.positions(order))), order)
 	}
 	return mapChildren(cond, func(e plan.Expr) plan.Expr { return r.withChecks(e, parts) })
-}
-
-// tried returns e with function.Try around the outermost calls that can fail. The comparisons and
-// ORs above these can still become keys and ranges.
-func (r *region) tried(e plan.Expr) plan.Expr {
-	switch {
-	case e == nil || !r.canFail(e):
-		return e
-	case isRecheck(e) || !plan.CanFail(e):
-		return mapChildren(e, r.tried)
-	}
-	return checkedBy(r.check, e)
-}
-
-// checkedBy returns e with NULL in place of its errors, which it tells check.
-func checkedBy(check *plan.JoinCheck, e plan.Expr) plan.Expr {
-	c := try(e)
-	c.JoinCheck = check
-	return c
-}
-
-// withoutCheck undoes checkedBy. It returns other expressions as they are.
-func withoutCheck(e plan.Expr) plan.Expr {
-	if isChecked(e) {
-		return e.(*plan.Call).Args[0]
-	}
-	return e
-}
-
-func isChecked(e plan.Expr) bool {
-	c, ok := e.(*plan.Call)
-	return ok && c.JoinCheck != nil
-}
-
-func try(e plan.Expr) *plan.Call { return plan.TypedCall(function.Try, plan.TypeOf(e), e) }
-
-func mapChildren(e plan.Expr, f func(plan.Expr) plan.Expr) plan.Expr {
-	e, _ = plan.MapChildren(e, func(e plan.Expr) (plan.Expr, error) { return f(e), nil })
-	return e
 }

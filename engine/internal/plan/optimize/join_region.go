@@ -36,11 +36,6 @@ type region struct {
 	lifted   map[relations][]plan.Node // the projections over some relations
 	unlifted []plan.Node               // those that are to be relations instead
 
-	check  *plan.JoinCheck // for the conditions that can fail
-	isPart bool            // r is an unlifted view of another region, and has the check of that
-
-	tableQueries map[int]tableQuery // nil, except for CheckJoins: see addTableQuery
-
 	estimator *estimator
 }
 
@@ -120,7 +115,7 @@ func (r *region) add(n plan.Node, limit int) flattened {
 	}
 	room := limit - len(r.relations)
 	if room < 2 || !hasJoins(n) {
-		return r.addLeaf(n, false)
+		return r.addRelation(n)
 	}
 	if isProject && !r.lifts(p) {
 		return r.addRelation(n)
@@ -212,16 +207,6 @@ func withColumns(e plan.Expr, columns []plan.Expr) plan.Expr {
 	})
 }
 
-// addLeaf adds n as one relation. isPadded is as for addTableQuery.
-func (r *region) addLeaf(n plan.Node, isPadded bool) flattened {
-	if r.tableQueries != nil {
-		if q, ok := failingTableQuery(n); ok {
-			return r.addTableQuery(q, isPadded)
-		}
-	}
-	return r.addRelation(n)
-}
-
 func (r *region) addRelation(n plan.Node) flattened {
 	f := flattened{all: 1 << len(r.relations)}
 	r.relations = append(r.relations, n)
@@ -244,7 +229,7 @@ func (r *region) addDependent(j *plan.Join, limit int) flattened {
 		kept, other = other, kept
 	}
 	left := r.add(kept, limit-1)
-	at, right := len(r.relations), r.addLeaf(other, j.KeepLeft || j.KeepRight)
+	at, right := len(r.relations), r.addRelation(other)
 	both := slices.Concat(left.columns, right.columns)
 	if j.KeepRight {
 		both = slices.Concat(right.columns, left.columns)
@@ -328,9 +313,15 @@ func (r *region) usedBy(es ...plan.Expr) (s relations) {
 // overRelations returns e over the cross join of the relations that it uses, whose statistics say
 // what values it sees.
 func (r *region) overRelations(e plan.Expr) (plan.Node, plan.Expr) {
+	all, order := r.crossJoin(r.usedBy(e))
+	return all, plan.Remap(e, r.positions(order))
+}
+
+// crossJoin returns that of the relations in s, and its columns.
+func (r *region) crossJoin(s relations) (plan.Node, []int) {
 	var all plan.Node = &plan.Values{}
 	var order []int
-	for s := r.usedBy(e); s != 0; s &= s - 1 {
+	for ; s != 0; s &= s - 1 {
 		rel, first := r.relations[s.first()], slices.Index(r.owners, s.first())
 		if d := r.joins[s.first()]; d != nil && d.written.Kind == plan.Mark { // the mark follows the columns of rel
 			rel = &plan.Join{Kind: plan.Mark, Left: rel, Right: rel}
@@ -340,7 +331,7 @@ func (r *region) overRelations(e plan.Expr) (plan.Node, plan.Expr) {
 			order = append(order, first+col)
 		}
 	}
-	return all, plan.Remap(e, r.positions(order))
+	return all, order
 }
 
 // connect makes classes of the columns that conditions say are equal.

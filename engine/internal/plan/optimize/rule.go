@@ -107,6 +107,7 @@ func init() {
 		{"project Go operands", everywhere(projectGoOperands)},
 		{"share subexpressions", everywhere(shareSubexpressions)},
 		{"reuse guarded Go calls", everywhere(reuseGuardedCalls)},
+		{"check marked calls", plain(checkMarkedCalls)},
 		{"hoist invariants", estimated((*estimator).hoistInvariants)},
 		{"unshare", plain(Unshare)},
 	}

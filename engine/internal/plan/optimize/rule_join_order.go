@@ -1,7 +1,6 @@
 package optimize
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -12,15 +11,14 @@ import (
 // where they are, and so do the columns of the result.
 func OrderJoins(n plan.Node) plan.Node { return newEstimator(Options{}).orderJoins(n) }
 
-func (s *estimator) orderJoins(n plan.Node) plan.Node { return s.order(connectLargeJoins(n)) }
+func (s *estimator) orderJoins(n plan.Node) plan.Node {
+	return s.order(connectLargeJoins(markSites(n)))
+}
 
-func (s *estimator) order(n plan.Node) plan.Node { return s.orderPart(n, nil) }
-
-// orderPart is order. whole is the check of the region of which n is an unlifted view, or nil.
-func (s *estimator) orderPart(n plan.Node, whole *plan.JoinCheck) plan.Node {
+func (s *estimator) order(n plan.Node) plan.Node {
 	switch n.(type) {
 	case *plan.Project, *plan.Aggregate:
-		p := s.orderRegion(n.Inputs()[0], whole)
+		p := s.orderRegion(n.Inputs()[0])
 		switch {
 		case p == nil:
 		case slices.ContainsFunc(p.Exprs, isComputed):
@@ -29,7 +27,7 @@ func (s *estimator) orderPart(n plan.Node, whole *plan.JoinCheck) plan.Node {
 			return plan.MapExprs(n, func(e plan.Expr) plan.Expr { return withColumns(e, p.Exprs) }).WithInputs(p.Inputs())
 		}
 	}
-	switch p := s.orderRegion(n, whole); {
+	switch p := s.orderRegion(n); {
 	case p == nil:
 		return plan.MapInputs(n, s.order)
 	case trivial(p, true):
@@ -41,21 +39,17 @@ func (s *estimator) orderPart(n plan.Node, whole *plan.JoinCheck) plan.Node {
 
 // orderRegion returns the columns of n over its joins in the best order. It returns nil if n is not
 // the top of a region.
-func (s *estimator) orderRegion(n plan.Node, whole *plan.JoinCheck) *plan.Project {
+func (s *estimator) orderRegion(n plan.Node) *plan.Project {
 	if _, isProject := n.(*plan.Project); isProject || !hasJoins(n) {
 		return nil
 	}
-	check := cmp.Or(whole, &plan.JoinCheck{Joins: n})
 	r := newRegion(s)
-	columns, tree := s.chooseOrder(r, n, check)
-	// Beyond maxRelations, CheckJoins would not reach all joins of a region and of its views.
-	if views := r.costlyViews(tree, tree.rows); views != nil && countRelations(n) <= maxRelations {
+	columns, tree := s.chooseOrder(r, n)
+	if views := r.costlyViews(tree, tree.rows); views != nil {
 		r = newRegion(s)
 		r.unlifted = views
-		columns, tree = s.chooseOrder(r, n, check)
+		columns, tree = s.chooseOrder(r, n)
 	}
-	r.check, r.isPart = check, whole != nil
-	r.checkTableQueries(n)
 	top, order := r.build(tree)
 	at := r.positions(order)
 	for i, e := range columns {
@@ -65,13 +59,9 @@ func (s *estimator) orderRegion(n plan.Node, whole *plan.JoinCheck) *plan.Projec
 }
 
 // chooseOrder flattens n into r. It returns the columns of n and the best joins.
-func (s *estimator) chooseOrder(r *region, n plan.Node, check *plan.JoinCheck) ([]plan.Expr, *joinTree) {
+func (s *estimator) chooseOrder(r *region, n plan.Node) ([]plan.Expr, *joinTree) {
 	columns := r.add(n, maxRelations).columns
 	for i, rel := range r.relations {
-		if slices.Contains(r.unlifted, rel) {
-			r.relations[i] = s.orderPart(rel, check)
-			continue
-		}
 		if s.ordered[rel] == nil {
 			s.ordered[rel] = s.order(rel)
 		}
@@ -122,7 +112,7 @@ func (r *region) build(t *joinTree) (plan.Node, []int) {
 		w := d.written
 		j.Kind, j.KeepLeft, j.Name, j.AsOf, j.GuardedKeys = w.Kind, w.KeepLeft || w.KeepRight, w.Name, w.AsOf, w.GuardedKeys
 		checked := d.checked
-		if len(r.relations) == 2 && !r.isPart { // no other join can drop its rows
+		if len(r.relations) == 2 { // no other join here can drop its rows
 			checked = nil
 		}
 		j.On, j.Test = plan.Remap(r.withChecks(d.on, checked), at), plan.Remap(r.withChecks(d.test, checked), at)

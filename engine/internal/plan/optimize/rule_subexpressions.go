@@ -69,10 +69,6 @@ type callCounter struct {
 
 // count counts the calls in e. Those within a repeated call count only once.
 func (c *callCounter) count(e plan.Expr, always bool) {
-	if isChecked(e) {
-		c.countSafe(withoutCheck(e), always)
-		return
-	}
 	if isShareable(e) {
 		if i := c.index.Expr(c.calls, e); i >= 0 {
 			c.uses[i], c.always[i] = c.uses[i]+1, c.always[i] || always
@@ -82,35 +78,18 @@ func (c *callCounter) count(e plan.Expr, always bool) {
 			c.calls, c.uses, c.always = append(c.calls, e), append(c.uses, 1), append(c.always, always)
 		}
 	}
-	if call, ok := e.(*plan.Call); ok && call.Func.CatchesErrors() {
-		always = false
+	conditional := false // only the first child is always evaluated
+	switch e := e.(type) {
+	case *plan.Case, *plan.Logic:
+		conditional = true
+	case *plan.Call:
+		conditional = e.Func.Class == "conditional"
+		always = always && !e.Func.CatchesErrors()
 	}
 	for _, x := range plan.Children(e) {
 		c.count(x, always)
-		always = always && !isConditional(e)
+		always = always && !conditional
 	}
-}
-
-// countSafe is count for the parts of e that cannot fail.
-func (c *callCounter) countSafe(e plan.Expr, always bool) {
-	if !canFail(e) {
-		c.count(e, always)
-		return
-	}
-	for i, x := range plan.Children(e) {
-		c.countSafe(x, always && (i == 0 || !isConditional(e)))
-	}
-}
-
-// isConditional reports whether only the first child of e is always evaluated.
-func isConditional(e plan.Expr) bool {
-	switch e := e.(type) {
-	case *plan.Case, *plan.Logic:
-		return true
-	case *plan.Call:
-		return e.Func.Class == "conditional"
-	}
-	return false
 }
 
 // isShareable reports whether e calls a Go function, or one on strings or lists, and gives the same

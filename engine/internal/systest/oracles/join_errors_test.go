@@ -43,13 +43,22 @@ type modelExpr[T any] struct {
 	eval func([]dirtyRow) T
 }
 
-const computedColumns = "s::BIGINT AS s_value, t::BIGINT AS t_value, big + 1 AS big_value"
+// subqueries has ways to add the computed columns to the rows of @, in which id is unique.
+var subqueries = []string{
+	"SELECT *, s::BIGINT AS s_value, t::BIGINT AS t_value, big + 1 AS big_value FROM @",
+	"SELECT *, max(s::BIGINT) s_value, sum(t::BIGINT) t_value, min(big + 1) big_value FROM @ GROUP BY ALL",
+	"SELECT *, max(s::BIGINT) OVER w s_value, min(t::BIGINT) OVER w t_value, max(big + 1) OVER w big_value FROM @ " +
+		"WINDOW w AS (PARTITION BY id, k, s, t, big)",
+	"SELECT *, s::BIGINT s_value, t::BIGINT t_value, big + 1 big_value FROM @ WHERE id < 2 UNION ALL " +
+		"SELECT *, s::BIGINT, t::BIGINT, big + 1 FROM @ WHERE id >= 2",
+	"SELECT *, s::BIGINT s_value, t::BIGINT t_value, big + 1 big_value FROM @ JOIN range(9) r(id) USING (id)",
+}
 
 // dirtyJoins makes random inner joins of tables with some bad values.
 type dirtyJoins struct {
 	*rand.Rand
 	tables [4][]dirtyRow
-	// computed has the relations of the query with computedColumns that no condition uses yet. From
+	// computed has the relations of the query with computed columns that no condition uses yet. From
 	// two uses, further conditions may follow, which the model lacks.
 	computed [5]bool
 }
@@ -131,10 +140,11 @@ func (g *dirtyJoins) query() (sql string, tables []int, conds []modelExpr[verdic
 		g.computed[i] = false
 		if g.IntN(4) == 0 {
 			c := g.filter(i)
-			from, conds = fmt.Sprintf("(FROM %s WHERE %s) x%d", from, c.sql, i), append(conds, c)
+			distinct := Choose(g.Rand, "{|DISTINCT}")
+			from, conds = fmt.Sprintf("(SELECT %s * FROM %s WHERE %s) x%d", distinct, from, c.sql, i), append(conds, c)
 		}
-		if g.computed[i] = g.IntN(4) == 0; g.computed[i] {
-			from = fmt.Sprintf("(SELECT *, %s FROM %s) x%d", computedColumns, from, i)
+		if g.computed[i] = g.IntN(3) == 0; g.computed[i] {
+			from = fmt.Sprintf("(%s) x%d", strings.ReplaceAll(subqueries[g.IntN(len(subqueries))], "@", from), i)
 		}
 		sql += " " + from
 		if i > 0 {

@@ -82,6 +82,63 @@ func TestAJoinKeepsABadValueFromASubquery(t *testing.T) {
 	}
 }
 
+// The keys are computed, so no runtime filter skips the bad row. b + 1 has a match for it.
+func TestAJoinKeepsABadValueFromAnySubquery(t *testing.T) {
+	t.Parallel()
+	o := Options{Dialect: "duckdb"}
+	nodes := OpenNodes(t, 3, 2, o)
+	ForcePlans(nodes)
+	for _, e := range []*Engine{OpenEngine(t, o), nodes[0]} {
+		RunAll(t, e,
+			"CREATE TABLE c AS SELECT i AS id, IF(i = 9, 'bad', i::TEXT) s FROM range(10) r(i)",
+			"CREATE TABLE b AS SELECT i AS id FROM range(9) r(i)")
+		for _, subquery := range []string{
+			"SELECT id, max(s::INT) v FROM c GROUP BY id",
+			"SELECT id, max(s)::INT v FROM c GROUP BY id",
+			"SELECT id, max(id) v FROM c GROUP BY id HAVING min(s::INT) >= 0",
+			"SELECT id, arg_max(id, s::INT) v FROM c GROUP BY id",
+			"SELECT DISTINCT id, s::INT v FROM c",
+			"SELECT id, s::INT v FROM c UNION SELECT id, id FROM b",
+			"SELECT id, s::INT v FROM c WHERE id > 4 UNION ALL SELECT id, id FROM b WHERE id <= 4",
+			"SELECT id, s::INT v FROM c EXCEPT SELECT id, -1 FROM b",
+			"SELECT id, sum(s::INT) OVER (PARTITION BY id) v FROM c",
+			"SELECT id, max(v) OVER (PARTITION BY id) v FROM (SELECT id, s::INT v FROM c JOIN range(10) r(id) USING (id))",
+			"SELECT c.id, max(b.id) v FROM c JOIN b ON b.id = c.s::INT GROUP BY 1",
+			"SELECT c.id, max(b.id) v FROM c LEFT JOIN b ON b.id = c.s::INT GROUP BY 1",
+			"SELECT c.id, s::INT v FROM c FULL JOIN b USING (id)",
+			"SELECT id, max(id) v FROM c WHERE EXISTS (FROM b WHERE b.id = s::INT) GROUP BY 1",
+			"SELECT id, unnest([s::INT]) v FROM c",
+			"SELECT id, s::INT v FROM c WHERE random() < 2",
+		} {
+			query := "SELECT sum(v) FROM (" + subquery + ") x JOIN b ON x.id * 2 = "
+			Expect(t, e, query+"b.id * 2 => 36")
+			Expect(t, e, query+"(b.id + 1) * 2 => error: 'bad'")
+		}
+	}
+}
+
+// The joins drop the bad row itself, but it may change others.
+func TestABadValueCountsForTheRowsThatItMayChange(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e,
+		"CREATE TABLE c AS SELECT i AS id, i // 2 AS g, IF(i = 9, 'bad', i::TEXT) s FROM range(10) r(i)",
+		"CREATE TABLE b AS SELECT i AS id FROM range(9) r(i)")
+	for _, subquery := range []string{
+		"SELECT min(id) id, sum(s::INT) v FROM c GROUP BY g",
+		"SELECT max(id) id, count(*) v FROM c WHERE s::INT >= 0 GROUP BY g",
+		"SELECT s::INT id, count(*) v FROM c GROUP BY 1",
+		"SELECT id, sum(s::INT) OVER (PARTITION BY g) v FROM c",
+		"SELECT id, count(*) OVER () v FROM c WHERE s::INT >= 0",
+		"SELECT id, id v FROM c ORDER BY s::INT DESC LIMIT 3",
+		"SELECT id, id v FROM c WHERE s::INT >= 0 ORDER BY id DESC LIMIT 3",
+		"SELECT b.id, c.id v FROM b LEFT JOIN (FROM c WHERE s::INT >= 0) c ON c.g = b.id",
+		"SELECT id, id v FROM b WHERE NOT EXISTS (SELECT g FROM c WHERE g = b.id GROUP BY g HAVING count(s::INT) = 1)",
+	} {
+		Expect(t, e, "SELECT sum(v) FROM ("+subquery+") x JOIN b ON x.id * 2 = b.id * 2 => error: 'bad'")
+	}
+}
+
 // The row with the bad value has no key. If it passed the filter, NOT IN would be true for no row.
 func TestABadRowWithoutAKeyCountsForNotIn(t *testing.T) {
 	t.Parallel()
