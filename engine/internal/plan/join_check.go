@@ -34,6 +34,12 @@ func JoinChecks(n Node) (all []*JoinCheck) {
 		return true
 	}
 	visit = func(n Node) bool {
+		switch part := n.(type) { // what a node runs of these operators
+		case *Partial:
+			n = part.Aggregate
+		case *Top:
+			n = &Sort{Keys: part.Keys}
+		}
 		for _, e := range Exprs(n) {
 			Walk(e, inExpr)
 		}

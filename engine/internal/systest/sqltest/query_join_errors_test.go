@@ -117,6 +117,25 @@ func TestAJoinKeepsABadValueFromAnySubquery(t *testing.T) {
 	}
 }
 
+// Each chunk has a bad value in turn, so some are on other nodes than the one that gets the query.
+func TestAllNodesReportTheBadValuesOfAggregatesAndTopRows(t *testing.T) {
+	t.Parallel()
+	nodes := OpenNodes(t, 3, 2, Options{Dialect: "duckdb"})
+	ForcePlans(nodes)
+	RunAll(t, nodes[0], "CREATE TABLE c AS SELECT i AS id FROM range(6) r(i)")
+	for _, subquery := range []string{
+		"SELECT id, max(%s) v FROM c GROUP BY id",
+		"SELECT id, id v FROM c ORDER BY %s LIMIT 2",
+	} {
+		for _, e := range nodes {
+			for id := 0; id < 6; id += 2 {
+				x := fmt.Sprintf(subquery, fmt.Sprintf("IF(id = %d, 'bad', id::TEXT)::INT", id))
+				Expect(t, e, "SELECT sum(v) FROM ("+x+") x JOIN range(6) r(i) ON x.id * 2 = i * 2 => error: 'bad'")
+			}
+		}
+	}
+}
+
 // The joins drop the bad row itself, but it may change others.
 func TestABadValueCountsForTheRowsThatItMayChange(t *testing.T) {
 	t.Parallel()
