@@ -80,9 +80,10 @@
 //
 //   - A condition stays, and its prefilter moves down (prefilter.go).
 //   - A key or condition of a region gives NULL for an error, and notes that in a plan.JoinCheck
-//     (join_errors.go). Only then package exec calls [CheckJoins], which raises the error unless
-//     the rest of the region drops the row. If the input cannot run twice, the join waits.
-//   - So do the conditions and columns of a subquery on one table (join_table_queries.go).
+//     (join_errors.go). If its input cannot run twice, the join waits.
+//   - So do the expressions of all operators below a join (join_check_sites.go).
+//   - Only after such an error, package exec calls [CheckJoins]. That follows the bad rows through
+//     the operators above them (join_check_rows.go), and raises the error if one is left.
 //   - A join that is not inner waits if a pair of rows can fail. It then tests each distinct value
 //     once, if that pays (rule_distinct_values.go).
 //   - A correlated subquery is tried on all its rows. If that fails or would take long, it first

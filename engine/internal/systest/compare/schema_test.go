@@ -128,9 +128,20 @@ func numberAnswers(from string) table {
 	}}
 }
 
+// castAnswers is numberAnswers for a subquery that casts all answers. Only the join around it drops
+// those that are no numbers.
+func castAnswers(subquery string) table {
+	return numberAnswers("((" + subquery + ") @ JOIN field @f ON @f.id = @.field AND @f.kind = 'number')")
+}
+
 var tables = []table{
 	sale, visit, review, customer, product, store, town, brand, region, promo, section, band, rate, numberField,
 	numberAnswers("(SELECT * FROM answer WHERE field NOT IN (7, 17)) @"),
 	numberAnswers("(SELECT * FROM answer WHERE field IN (SELECT id FROM field WHERE kind = 'number')) @"),
 	numberAnswers("(answer @ JOIN field @f ON @f.id = @.field AND @f.kind = 'number')"),
+	castAnswers("SELECT id, customer, field, max(value::INTEGER) AS value FROM answer GROUP BY 1, 2, 3"),
+	castAnswers("SELECT id, customer, field, min(value::INTEGER) OVER (PARTITION BY field, customer) AS value FROM answer"),
+	castAnswers("SELECT id, customer, field, value::INTEGER AS value FROM answer WHERE id % 3 = 0 " +
+		"UNION SELECT id, customer, field, value::INTEGER FROM answer WHERE id % 3 > 0"),
+	castAnswers("SELECT DISTINCT a.id, customer, field, s.id AS value FROM answer a JOIN store s ON s.id = value::INTEGER"),
 }
