@@ -95,7 +95,7 @@ func Silent(e Expr) Expr {
 			return e
 		}
 		if cast, ok := e.(*Cast); ok {
-			return &Cast{X: cast.X, To: cast.To, Kind: cast.Kind, Try: true}
+			return &Cast{X: cast.X, To: cast.To, Kind: cast.Kind, Try: true, Mark: cast.Mark}
 		}
 		c := *e.(*Call)
 		c.Try, c.Check = true, function.NoCheck

@@ -35,7 +35,7 @@ func (s *estimator) splitDisjunction(n plan.Node) plan.Node {
 		c.On = conds[0]
 		return &c
 	}
-	if !s.paysToSplit(j) || plan.Reporters(plan.Exprs(j)...) > 0 {
+	if !s.paysToSplit(j) {
 		return n
 	}
 	if !repeatable(j.Right) || j.Kind == plan.Inner && !repeatable(j.Left) {
@@ -90,7 +90,7 @@ func alternativesOf(n *plan.Join, on plan.Expr) []plan.Expr {
 // factorsOf returns cond as an AND of ORs.
 func factorsOf(n *plan.Join, cond plan.Expr) [][]plan.Expr {
 	or, ok := cond.(*plan.Logic)
-	if !ok || !or.Or || !needsAllPairs(n, cond) {
+	if !ok || !or.Or || mayGuardWarning(or) || !needsAllPairs(n, cond) {
 		return [][]plan.Expr{{cond}}
 	}
 	if !plan.Equal(cond, notFalse(or.Args[0])) {
@@ -115,6 +115,14 @@ func factorsOf(n *plan.Join, cond plan.Expr) [][]plan.Expr {
 		return byNullSide(n, all)
 	}
 	return all
+}
+
+// mayGuardWarning reports whether an alternative of or has a condition that warns, beside others
+// that may keep values from it. As a key, it would see all rows.
+func mayGuardWarning(or *plan.Logic) bool {
+	return slices.ContainsFunc(or.Args, func(e plan.Expr) bool {
+		return len(plan.Conjuncts(e)) > 1 && plan.Reporters(e) > 0
+	})
 }
 
 // byNullSide returns the factors of a row comparison as three alternatives: it is true, the left
@@ -210,9 +218,11 @@ func splitMark(n *plan.Join, conds []plan.Expr) plan.Node {
 func splitByPairs(n *plan.Join, conds []plan.Expr) plan.Node {
 	all := &plan.Union{}
 	var noEarlier plan.Expr
-	for _, c := range conds {
+	conds = slices.Clone(conds)
+	for i, c := range conds {
 		all.Ins = append(all.Ins, filteringRight((&plan.Join{Left: n.Left, Right: n.Right, On: plan.And(c, noEarlier)})))
-		noEarlier = plan.And(noEarlier, &plan.Not{X: plan.Operator("COALESCE", c, plan.BoolConst(false))})
+		conds[i] = plan.Silent(c) // only this join warns
+		noEarlier = plan.And(noEarlier, isNot(conds[i]))
 	}
 	if n.KeepLeft {
 		all.Ins = append(all.Ins, selectColumns(antiJoins(n.Left, n.Right, conds), plan.ColumnsOf(n.Left), nulls(n.Right)))

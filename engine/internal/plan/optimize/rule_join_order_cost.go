@@ -30,9 +30,9 @@ type cut struct {
 	splits bool
 }
 
-// runsOnce reports whether the joins of s are not repeatable.
-func (g *joinGraph) runsOnce(s relations) bool {
-	return slices.ContainsFunc(g.runOnce, func(t relations) bool { return t.in(s) })
+// runsOnce reports whether the joins of a, or those of b, are not repeatable.
+func (g *joinGraph) runsOnce(a, b relations) bool {
+	return slices.ContainsFunc(g.runOnce, func(t relations) bool { return t.in(a) || t.in(b) })
 }
 
 // candidates returns how many pairs of rows the join of a and b looks at to find its rows.
@@ -42,7 +42,7 @@ func (g *joinGraph) candidates(a, b relations, rows float64) float64 {
 		if !c.isFirstTestedBy(a, b) {
 			continue
 		}
-		at := cut{i, c.uses & a, g.placeOf(c, a, b), !g.runsOnce(a | b)}
+		at := cut{i, c.uses & a, g.placeOf(c, a, b), !g.runsOnce(a, b)}
 		if _, ok := g.surplus[at]; !ok {
 			g.surplus[at] = g.surplusOf(at)
 		}
@@ -113,6 +113,8 @@ func isSearchable(cond plan.Expr, width int, splits bool) bool {
 		return false
 	case !l.Or:
 		return slices.ContainsFunc(l.Args, func(e plan.Expr) bool { return isSearchable(e, width, splits) })
+	case mayGuardWarning(l):
+		return false
 	case plan.Equal(cond, notFalse(l.Args[0])):
 		return isSearchable(l.Args[0], width, splits)
 	}
@@ -176,7 +178,7 @@ func (g *joinGraph) testsPairs(s relations) bool {
 // pairs that a dependent join tests, and the checks of keys.
 func (g *joinGraph) conditionCost(a, b *joinTree) (cost float64) {
 	if d := g.joinOf(b.set); d != nil {
-		return g.tested[b.set.first()].cost(a, g.runsOnce(a.set|b.set)) + earlyCost(d.keys, a.set, b.set)
+		return g.tested[b.set.first()].cost(a, g.runsOnce(a.set, b.set)) + earlyCost(d.keys, a.set, b.set)
 	}
 	for i := range g.conds {
 		if c := &g.conds[i]; c.keys != nil && c.isFirstTestedBy(a.set, b.set) {

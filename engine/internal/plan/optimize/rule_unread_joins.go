@@ -21,6 +21,9 @@ func (s *estimator) dropUnread(n plan.Node, read columnSet, countsRepeats bool) 
 		return s.dropUnreadJoin(j, read, countsRepeats)
 	}
 	countsRepeats = countsRepeats || isFixed(n)
+	if p, ok := n.(*plan.Project); ok {
+		n = withoutUnreadWarnings(p, read)
+	}
 	return plan.MapInputs(n, func(in plan.Node) plan.Node {
 		below := columnsAmong(in)
 		switch n := n.(type) {
@@ -48,6 +51,19 @@ func (s *estimator) dropUnread(n plan.Node, read columnSet, countsRepeats bool) 
 			return s.dropUnread(in, below, countsRepeats || !passesRepeats(n))
 		}
 		return s.dropUnread(in, allColumns(len(below)), true)
+	})
+}
+
+// withoutUnreadWarnings returns n with NULL in place of the columns that may warn, but are not read.
+// Until PruneColumns removes them, they would keep rules from running n twice.
+func withoutUnreadWarnings(n *plan.Project, read columnSet) plan.Node {
+	col := -1
+	return plan.MapExprs(n, func(e plan.Expr) plan.Expr {
+		col++
+		if read[col] || plan.Reporters(e) == 0 || plan.HasSideEffects(e) {
+			return e
+		}
+		return nullFor(e)
 	})
 }
 

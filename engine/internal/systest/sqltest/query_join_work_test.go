@@ -100,7 +100,32 @@ func TestAKeyThatWarnsAndCanFailIsJoinedEarly(t *testing.T) {
 	}
 }
 
-// An OR that warns cannot be split into joins with keys, so the fewest rows should reach it.
+func TestAnOrThatWarnsBecomesJoinsWithKeys(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{})
+	RunAll(t, e,
+		"CREATE TABLE a AS SELECT IF(i % 100 = 7, 'x', (i % 300)::TEXT) s, 'c' || i % 500 AS t FROM range(3000) r(i)",
+		"CREATE TABLE b AS SELECT i AS id, 'c' || i AS t FROM range(300) r(i)")
+	for _, from := range []string{
+		"a JOIN b ON b.id = a.s::INT OR a.t = b.t",
+		"a LEFT JOIN b ON a.t = b.t OR b.id = a.s::INT",
+		"a JOIN (SELECT *, t::INT AS unread FROM b) b ON b.id = a.s::INT OR a.t = b.t",
+	} {
+		query := "SELECT count(*) FROM " + from
+		if shown := Text(t, e, "EXPLAIN "+query, false); strings.Contains(shown, " OR ") {
+			t.Errorf("a join tests all pairs:\n%s", shown)
+		}
+		if got := Text(t, e, query, false); !strings.Contains(got, "NULL for 30 values") {
+			t.Errorf("%s gives %s, want a warning of 30 values", query, got)
+		}
+	}
+	guarded := "SELECT count(*) FROM a JOIN b ON a.s <> 'x' AND b.id = a.s::INT OR a.t = b.t"
+	if got := Text(t, e, guarded, false); strings.Contains(got, "NULL for") {
+		t.Errorf("%s gives %s, want no warning", guarded, got)
+	}
+}
+
+// An OR that may guard a warning is not split, so the fewest rows should reach it.
 func TestAnOrOfThreeTablesIsTestedBeforeRowsMultiply(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{})
@@ -108,7 +133,7 @@ func TestAnOrOfThreeTablesIsTestedBeforeRowsMultiply(t *testing.T) {
 		"CREATE TABLE store AS SELECT i AS id, (i % 100)::TEXT AS zip, (i % 70)::TEXT AS old FROM range(500) r(i)",
 		"CREATE TABLE town AS SELECT i AS zip, i::TEXT AS code FROM range(50) r(i)")
 	plan := Text(t, e, "EXPLAIN SELECT MEDIAN(seconds + t.zip) FROM visit JOIN store s ON s.id = store "+
-		"JOIN store b ON b.id = s.id JOIN town t ON lower(t.code) = lower(b.old) OR s.zip::INTEGER = t.zip", false)
+		"JOIN store b ON b.id = s.id JOIN town t ON lower(t.code) = lower(b.old) OR s.zip <> '' AND s.zip::INTEGER = t.zip", false)
 	if strings.Index(plan, " OR ") < strings.Index(plan, "visit.store") {
 		t.Error(plan)
 	}
