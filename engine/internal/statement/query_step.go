@@ -159,6 +159,8 @@ func (pl *planner) share(ctx context.Context, n, part plan.Node, why optimize.Re
 		return plan.Replace(n, part, as(rows)), nil
 	case tentative, !why.Must && errors.Is(err, exec.ErrOutOfMemory):
 		return n, nil
+	case isDataError(err) && optimize.MayUnshare(part): // the joins of its readers may drop the row
+		return n, nil
 	}
 	return nil, err
 }

@@ -14,8 +14,7 @@ import (
 // only when a row needs its value. postponed returns err itself if every row does, or if err is not
 // about the data, because the statement may then have to restart.
 func postponed(e plan.Expr, q *plan.Subquery, err error) (plan.Expr, error) {
-	hasClass := func(class string) bool { return strings.HasPrefix(sqlstate.Of(err), class) }
-	if !slices.ContainsFunc(dataErrorClasses, hasClass) || alwaysNeeds(e, q) {
+	if !isDataError(err) || alwaysNeeds(e, q) {
 		return nil, err
 	}
 	fail := func(_ []*vector.Vec, out *vector.Vec) error {
@@ -31,6 +30,11 @@ func postponed(e plan.Expr, q *plan.Subquery, err error) (plan.Expr, error) {
 
 // dataErrorClasses are the classes of SQLSTATEs for a second row, for a bad value, and for ERROR().
 var dataErrorClasses = []string{"21", "22", "P0"}
+
+func isDataError(err error) bool {
+	hasClass := func(class string) bool { return strings.HasPrefix(sqlstate.Of(err), class) }
+	return slices.ContainsFunc(dataErrorClasses, hasClass)
+}
 
 // alwaysNeeds reports whether e has q in a place that no CASE, AND or OR can skip.
 func alwaysNeeds(e plan.Expr, q *plan.Subquery) bool {

@@ -3,6 +3,7 @@ package optimize
 import (
 	"slices"
 
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -145,9 +146,20 @@ func canRunAgain(n plan.Node) bool {
 			return false
 		case *plan.Aggregate: // the last digits of a sum do not matter
 			return ordered(n)
+		case *plan.Window:
+			return mayChangeRows(n) && slices.ContainsFunc(n.Calls, tellsPeersApart)
 		}
 		return mayChangeRows(n)
 	})
+}
+
+// tellsPeersApart reports whether the result of c may depend on the order of rows that tie.
+func tellsPeersApart(c plan.WindowCall) bool {
+	switch c.Func {
+	case aggregate.Rank, aggregate.DenseRank, aggregate.PercentRank, aggregate.CumeDist:
+		return false
+	}
+	return slices.Contains(aggregate.Windows, c.Func) || c.Func.Ordered || c.Frame.Unit != plan.ByPeers
 }
 
 // canComputeAgain reports whether a plan of its own can compute es once more. Some may be nil.

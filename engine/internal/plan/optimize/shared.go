@@ -35,6 +35,12 @@ func Shared(n plan.Node, costly bool, skip []plan.Node) (part plan.Node, why Rea
 	return nil, Reasons{}
 }
 
+// MayUnshare reports whether the readers of a Shared operator can compute it each by themselves.
+// Its size is limited, since that can double with each WITH query.
+func MayUnshare(part plan.Node) bool {
+	return plan.Size(part) <= maxSplitSize && canRunAgain(part) && !plan.Has[*plan.Read](part)
+}
+
 // mayStopEarly reports whether n may need only the first rows of part. limited says that of n.
 func mayStopEarly(n, part plan.Node, limited bool) bool {
 	if n == part {

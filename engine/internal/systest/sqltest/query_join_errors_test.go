@@ -107,6 +107,7 @@ func TestAJoinKeepsABadValueFromAnySubquery(t *testing.T) {
 			"SELECT c.id, max(b.id) v FROM c LEFT JOIN b ON b.id = c.s::INT GROUP BY 1",
 			"SELECT c.id, s::INT v FROM c FULL JOIN b USING (id)",
 			"SELECT id, max(id) v FROM c WHERE EXISTS (FROM b WHERE b.id = s::INT) GROUP BY 1",
+			"SELECT id, (max(s) OVER (PARTITION BY id))::INT v FROM c JOIN range(10) r(id) USING (id)",
 			"SELECT id, unnest([s::INT]) v FROM c",
 			"SELECT id, s::INT v FROM c WHERE random() < 2",
 		} {
@@ -115,6 +116,16 @@ func TestAJoinKeepsABadValueFromAnySubquery(t *testing.T) {
 			Expect(t, e, query+"(b.id + 1) * 2 => error: 'bad'")
 		}
 	}
+}
+
+func TestJoinsKeepABadValueFromAQueryWithTwoReaders(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e, tablesWithABadKey...)
+	const query = "WITH w AS (SELECT id, max(s::INT) v FROM c GROUP BY id) " +
+		"SELECT sum(x.v + y.v) FROM w x JOIN w y USING (id) JOIN b ON x.id * 2 = "
+	Expect(t, e, query+"b.id * 2 => 8982")
+	Expect(t, e, query+"(b.id + 1) * 2 => error: 'bad'")
 }
 
 // Each chunk has a bad value in turn, so some are on other nodes than the one that gets the query.
@@ -246,6 +257,21 @@ func TestNoWrongRowComesBeforeTheErrorOfAKey(t *testing.T) {
 			t.Errorf("%s: %v", query, err)
 		}
 	}
+}
+
+func TestABadValueInTheGroupsOfAStreamedFile(t *testing.T) {
+	t.Parallel()
+	var text strings.Builder
+	text.WriteString("id,s,padding\n")
+	for i := range 999 {
+		fmt.Fprintf(&text, "%d,n1,%0500d\n", i, i)
+	}
+	file := WriteFile(t, "c.csv", text.String()+"999,nbad,0\n")
+	query := "SELECT sum(v) FROM (SELECT id, max(s[2:]::INT) v FROM '" + file + "' GROUP BY id) c JOIN b ON c.id * 2 = "
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e, tablesWithABadKey[1])
+	Expect(t, onceQuerier{e}, query+"b.id * 2 => 999")
+	Expect(t, onceQuerier{e}, query+"(b.id + 1) * 2 => error: 'bad'")
 }
 
 func TestABadKeyInAStreamedFile(t *testing.T) {
