@@ -129,9 +129,9 @@ func numberAnswers(from string) table {
 }
 
 // castAnswers is numberAnswers for a subquery that casts all answers. Only the join around it drops
-// those that are no numbers.
+// those that are no numbers. It drops many others, so that the releases make a runtime filter.
 func castAnswers(subquery string) table {
-	return numberAnswers("((" + subquery + ") @ JOIN field @f ON @f.id = @.field AND @f.kind = 'number')")
+	return numberAnswers("((" + subquery + ") @ JOIN promo @f ON @f.id = @.field AND @f.offer = 'offer 0')")
 }
 
 var tables = []table{
