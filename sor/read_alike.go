@@ -1,9 +1,13 @@
 package sor
 
 import (
+	"bufio"
 	"bytes"
 	"context"
+	"errors"
+	"io"
 	"slices"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/internal/files/readoptions"
 )
@@ -24,20 +28,40 @@ func (in *Input) checkAlike(ctx context.Context, whole *Input, o *Options) error
 	if j == nil || !j.haveOneLayout || len(j.files) != len(whole.files) {
 		return readoptions.ErrNotAlike
 	}
-	if j.format == JSON && o.SQL.ByName { // the keys of each file choose its columns
-		return readoptions.ErrNotAlike
-	}
-	for i := 0; i < len(j.files) && j.format == SoR; i++ {
-		const headBytes = 1024
-		head, err := j.files[i].Start(ctx, int(j.skips[i])+headBytes)
-		if err != nil {
-			return err
-		}
-		if widthOfSoR(bytes.NewReader(head), j.skips[i], o) < len(o.Columns) {
+	for i, f := range j.files {
+		switch {
+		case j.format == SoR && !f.hasFullRow(ctx, j.skips[i], o):
+			return readoptions.ErrNotAlike
+		case j.format == JSON && o.SQL.ByName && !f.hasOnlyKeys(ctx, o): // they choose its columns
 			return readoptions.ErrNotAlike
 		}
 	}
 	return nil
+}
+
+// hasFullRow reports whether one of the first rows of SoR from an offset on fills all o.Columns.
+func (in *Input) hasFullRow(ctx context.Context, start int64, o *Options) bool {
+	const headBytes = 4 << 10
+	head, err := in.Start(ctx, int(start)+headBytes)
+	return err == nil && widthOfSoR(bytes.NewReader(head), start, o) >= len(o.Columns)
+}
+
+// hasOnlyKeys reports whether the keys in all lines of JSON are exactly the names of o.Columns.
+func (in *Input) hasOnlyKeys(ctx context.Context, o *Options) bool {
+	text, err := in.reopen(ctx, new(atomic.Int64))
+	if err != nil {
+		return false
+	}
+	defer text.Close()
+	keys, lines := map[string]bool{}, bufio.NewReader(text)
+	for line := []byte(nil); err == nil && len(keys) <= len(o.Columns); {
+		line, err = appendLine(line[:0], lines, o.MaxRow)
+		for _, key := range keysOf(withoutBreak(line)) {
+			keys[key] = true
+		}
+	}
+	isMissing := func(c Column) bool { return !keys[c.Name] }
+	return errors.Is(err, io.EOF) && len(keys) == len(o.Columns) && !slices.ContainsFunc(o.Columns, isMissing)
 }
 
 // countFileRows adds n rows to the counts of their files. at is as in addFiles.
