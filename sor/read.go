@@ -228,6 +228,8 @@ type reader struct {
 
 	causes map[int64]error // the errors of the report's malformed lines of JSON or SoR, by offset
 
+	fileRows []fileRows // nil without the hook FileRows; the mu of in.joined guards it
+
 	insertion insertion
 	spellings *spellings // nil unless this reader decides them
 
@@ -322,6 +324,7 @@ func (rd *reader) openText(ctx context.Context, last bool) (io.Reader, error) {
 
 // read reads the schema, and then the rows.
 func (rd *reader) read(ctx context.Context) error {
+	rd.fileRows = nil
 	err := rd.head(ctx)
 	if err == nil {
 		err = rd.rows(ctx)

@@ -70,37 +70,26 @@ func (w *worker) countFileRows(n int, at func(row int) int) {
 		return
 	}
 	j := w.rd.in.joined
-	if w.tally.files == nil {
-		w.tally.files = make([]fileRows, len(j.files))
-	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
+	if w.rd.fileRows == nil {
+		w.rd.fileRows = make([]fileRows, len(j.files))
+	}
 	for row := range n {
 		offset := w.block.offset + int64(at(row)-w.block.lo)
 		i := j.at(offset)
-		w.tally.files[i].rows++
-		w.tally.files[i].hasFirst = w.tally.files[i].hasFirst || offset == j.starts[i]
-	}
-}
-
-// addFileRows adds the counts of a part to the report.
-func (r *Report) addFileRows(part []fileRows) {
-	if r.files == nil {
-		r.files = slices.Clone(part)
-		return
-	}
-	for i, f := range part {
-		r.files[i] = fileRows{r.files[i].rows + f.rows, r.files[i].hasFirst || f.hasFirst}
+		f := &w.rd.fileRows[i]
+		f.rows, f.hasFirst = f.rows+1, f.hasFirst || offset == j.starts[i]
 	}
 }
 
 // passFileRows calls the hook FileRows at the end of a read.
 func (rd *reader) passFileRows() error {
-	if rd.report.files == nil || rd.spellings.needEvidence() {
+	if rd.fileRows == nil || rd.spellings.needEvidence() {
 		return readoptions.ErrNotAlike
 	}
 	var rows []int64
-	for i, f := range rd.report.files {
+	for i, f := range rd.fileRows {
 		if f.rows == 0 || i > 0 && !f.hasFirst { // the first file keeps its header
 			return readoptions.ErrNotAlike
 		}

@@ -69,8 +69,6 @@ type Report struct {
 
 	workbooks []workbookWarnings // what Sheets was made of
 
-	files []fileRows // nil without the hook FileRows
-
 	format    Format
 	invalidAt int64    // offset of InvalidLine
 	typed     []bool   // columns whose type the caller gave
@@ -202,7 +200,6 @@ type tally struct {
 	evidence []evidence
 	refusal  string // the SQLSTATE of a failure that the table's type has caused
 
-	files     []fileRows // see Report.files
 	times     []times.Profile
 	mayEscape bool // see worker.mayEscape
 }
@@ -241,7 +238,6 @@ func (s *runningTotal) add(t *tally) error {
 		return err
 	}
 	r := s.report
-	r.addFileRows(t.files)
 	if s.causes != nil && s.limit.hasRoom(r.Problems, "") {
 		for _, p := range t.causes {
 			s.causes[p.Offset] = p.cause
