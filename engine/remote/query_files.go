@@ -13,6 +13,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -42,6 +43,10 @@ type contentSender func(context.Context, *wire.Put) error
 
 // endOfFile is the metadata that follows the blocks of each file.
 const endOfFile = "end"
+
+// maxListBytes is the longest list of sentFiles that fits in a request. In place of a longer one the
+// request has their number, and each sentFile takes the place of its endOfFile.
+const maxListBytes = 1<<20 + 60<<10
 
 // runWithFiles is run for a statement that may use files of the client as tables.
 func (c *Client) runWithFiles(ctx context.Context, st syntax.Statement, q query) (*statement.Result, error) {
@@ -150,7 +155,11 @@ func sentFiles(written string, paths []string) (files []sentFile) {
 // sendFiles returns the id under which the node holds some files until ctx ends.
 func (c *Client) sendFiles(ctx context.Context, files []sentFile) (id string, _ error) {
 	ids := make(chan string, 1)
-	put, err := c.conn.Put(ctx, nameFiles, cluster.Encode(files), func(id []byte) {
+	request, end := cluster.Encode(files), func(sentFile) []byte { return []byte(endOfFile) }
+	if len(request) > maxListBytes {
+		request, end = cluster.Encode(len(files)), func(f sentFile) []byte { return cluster.Encode(f) }
+	}
+	put, err := c.conn.Put(ctx, nameFiles, request, func(id []byte) {
 		select {
 		case ids <- string(id):
 		default:
@@ -163,7 +172,7 @@ func (c *Client) sendFiles(ctx context.Context, files []sentFile) (id string, _ 
 	for _, file := range files {
 		if err := file.send(ctx, put); err != nil && !errors.Is(err, errPutEnded) {
 			return "", err
-		} else if err != nil || put.Metadata([]byte(endOfFile)) != nil {
+		} else if err != nil || put.Metadata(end(file)) != nil {
 			break // Finish says why
 		}
 	}
@@ -172,6 +181,9 @@ func (c *Client) sendFiles(ctx context.Context, files []sentFile) (id string, _ 
 		return id, nil
 	case <-put.Done():
 		_, err := put.Finish()
+		if errors.Is(err, cluster.ErrGarbled) && request[0] != '[' {
+			err = fmt.Errorf("the node is too old to take %d files at once: upgrade it: %w", len(files), err)
+		}
 		return "", cmp.Or(err, cluster.ErrGarbled)
 	}
 }
@@ -203,7 +215,15 @@ func (s *service) holdFiles(
 	if err != nil {
 		return nil, c.LogFailure("", err)
 	}
-	files, err := s.receiveFiles(request, in)
+	memory, reserved := exec.MemoryOf(ctx, s.Core.Memory), int64(0)
+	defer func() { memory.Shrink(reserved) }()
+	files, err := s.receiveFiles(request, in, func(bytes int64) error {
+		err := memory.Grow(bytes, "the files of a client")
+		if err == nil {
+			reserved += bytes
+		}
+		return err
+	})
 	end(err) // the query needs the place
 	if err != nil {
 		return nil, fmt.Errorf("receive the files of the statement: %w", err)
@@ -227,29 +247,43 @@ type heldFiles struct {
 	taken func()
 }
 
-func (s *service) receiveFiles(request []byte, in *wire.Receiver) (*statement.SentFiles, error) {
-	var left []sentFile
-	if err := cluster.Decode(request, &left); err != nil {
-		return nil, err
+// receiveFiles calls reserve with the memory for each file that the request does not describe.
+func (s *service) receiveFiles(request []byte, in *wire.Receiver, reserve func(int64) error) (*statement.SentFiles, error) {
+	const fileBytes = 512 // an objstore.Object, in a slice that doubles
+	var listed []sentFile
+	var count int
+	if cluster.Decode(request, &count) != nil {
+		if err := cluster.Decode(request, &listed); err != nil {
+			return nil, err
+		}
+		count = len(listed)
 	}
 	files, err := s.Core.NewSentFiles()
 	if err != nil {
 		return nil, err
 	}
-	for len(left) > 0 {
+	for i := 0; i < count; {
 		m, err := in.Next()
 		if err == nil {
 			s.Stats.LoadBytes.Add(int64(len(m.Block)))
 			_, err = files.Write(m.Block)
 		}
+		var f sentFile
+		switch {
+		case err != nil:
+		case listed != nil && string(m.Metadata) == endOfFile:
+			f = listed[i]
+		case listed == nil && len(m.Metadata) > 0:
+			err = cmp.Or(reserve(int64(fileBytes+len(m.Metadata))), cluster.Decode(m.Metadata, &f))
+		default:
+			continue
+		}
 		if err != nil {
 			files.Close()
 			return nil, unexpectedEnd(err)
 		}
-		if string(m.Metadata) == endOfFile {
-			files.EndFile(string(left[0].Written), string(left[0].Name))
-			left = left[1:]
-		}
+		files.EndFile(string(f.Written), string(f.Name))
+		i++
 	}
 	return files, nil
 }

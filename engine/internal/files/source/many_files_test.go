@@ -107,3 +107,16 @@ func TestCachedFilesAreFoundFromAnotherWorkingDirectory(t *testing.T) {
 	t.Chdir(t.TempDir())
 	Expect(t, e, "SELECT SUM(n) FROM '"+dir+"/*.parquet' => 900")
 }
+
+func TestAClientSendsMoreNamesThanFitInARequest(t *testing.T) {
+	dir := t.TempDir() + strings.Repeat("/"+strings.Repeat("d", 200), 3)
+	err := os.MkdirAll(dir, 0o700)
+	for i := 0; i < 1000 && err == nil; i++ {
+		err = os.WriteFile(fmt.Sprint(dir, "/", i, ".sor"), fmt.Appendf(nil, "<%d>\n", i+2), 0o600)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	Expect(t, ServeTo(t, OpenEngine(t, engine.Options{}), remote.ServeOptions{}),
+		"SELECT COUNT(DISTINCT filename), SUM(c0) FROM read_sor('"+dir+"', filename = true) => 1000 501500")
+}
