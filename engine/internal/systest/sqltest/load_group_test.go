@@ -56,7 +56,8 @@ func TestSmallFilesAreLoadedTogetherAsOneByOne(t *testing.T) {
 	for extension, texts := range smallFiles {
 		contents := map[string]string{}
 		for _, text := range texts {
-			if contents[text] = text; extension == "parquet" {
+			contents[text] = text
+			if extension == "parquet" {
 				path := filepath.Join(t.TempDir(), "f.parquet")
 				RunAll(t, e, "COPY ("+text+") TO '"+path+"'")
 				content, err := os.ReadFile(path)
