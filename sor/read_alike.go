@@ -1,9 +1,13 @@
 package sor
 
 import (
+	"bufio"
 	"bytes"
 	"context"
+	"errors"
+	"io"
 	"slices"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/internal/files/readoptions"
 )
@@ -24,20 +28,40 @@ func (in *Input) checkAlike(ctx context.Context, whole *Input, o *Options) error
 	if j == nil || !j.haveOneLayout || len(j.files) != len(whole.files) {
 		return readoptions.ErrNotAlike
 	}
-	if j.format == JSON && o.SQL.ByName { // the keys of each file choose its columns
-		return readoptions.ErrNotAlike
-	}
-	for i := 0; i < len(j.files) && j.format == SoR; i++ {
-		const headBytes = 1024
-		head, err := j.files[i].Start(ctx, int(j.skips[i])+headBytes)
-		if err != nil {
-			return err
-		}
-		if widthOfSoR(bytes.NewReader(head), j.skips[i], o) < len(o.Columns) {
+	for i, f := range j.files {
+		switch {
+		case j.format == SoR && !f.hasFullRow(ctx, j.skips[i], o):
+			return readoptions.ErrNotAlike
+		case j.format == JSON && o.SQL.ByName && !f.hasOnlyKeys(ctx, o): // they choose its columns
 			return readoptions.ErrNotAlike
 		}
 	}
 	return nil
+}
+
+// hasFullRow reports whether one of the first rows of SoR from an offset on fills all o.Columns.
+func (in *Input) hasFullRow(ctx context.Context, start int64, o *Options) bool {
+	const headBytes = 4 << 10
+	head, err := in.Start(ctx, int(start)+headBytes)
+	return err == nil && widthOfSoR(bytes.NewReader(head), start, o) >= len(o.Columns)
+}
+
+// hasOnlyKeys reports whether the keys in all lines of JSON are exactly the names of o.Columns.
+func (in *Input) hasOnlyKeys(ctx context.Context, o *Options) bool {
+	text, err := in.reopen(ctx, new(atomic.Int64))
+	if err != nil {
+		return false
+	}
+	defer text.Close()
+	keys, lines := map[string]bool{}, bufio.NewReader(text)
+	for line := []byte(nil); err == nil && len(keys) <= len(o.Columns); {
+		line, err = appendLine(line[:0], lines, o.MaxRow)
+		for _, key := range keysOf(withoutBreak(line)) {
+			keys[key] = true
+		}
+	}
+	isMissing := func(c Column) bool { return !keys[c.Name] }
+	return errors.Is(err, io.EOF) && len(keys) == len(o.Columns) && !slices.ContainsFunc(o.Columns, isMissing)
 }
 
 // countFileRows adds n rows to the counts of their files. at is as in addFiles.
@@ -46,37 +70,26 @@ func (w *worker) countFileRows(n int, at func(row int) int) {
 		return
 	}
 	j := w.rd.in.joined
-	if w.tally.files == nil {
-		w.tally.files = make([]fileRows, len(j.files))
-	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
+	if w.rd.fileRows == nil {
+		w.rd.fileRows = make([]fileRows, len(j.files))
+	}
 	for row := range n {
 		offset := w.block.offset + int64(at(row)-w.block.lo)
 		i := j.at(offset)
-		w.tally.files[i].rows++
-		w.tally.files[i].hasFirst = w.tally.files[i].hasFirst || offset == j.starts[i]
-	}
-}
-
-// addFileRows adds the counts of a part to the report.
-func (r *Report) addFileRows(part []fileRows) {
-	if r.files == nil {
-		r.files = slices.Clone(part)
-		return
-	}
-	for i, f := range part {
-		r.files[i] = fileRows{r.files[i].rows + f.rows, r.files[i].hasFirst || f.hasFirst}
+		f := &w.rd.fileRows[i]
+		f.rows, f.hasFirst = f.rows+1, f.hasFirst || offset == j.starts[i]
 	}
 }
 
 // passFileRows calls the hook FileRows at the end of a read.
 func (rd *reader) passFileRows() error {
-	if rd.report.files == nil || rd.spellings.needEvidence() {
+	if rd.fileRows == nil || rd.spellings.needEvidence() {
 		return readoptions.ErrNotAlike
 	}
 	var rows []int64
-	for i, f := range rd.report.files {
+	for i, f := range rd.fileRows {
 		if f.rows == 0 || i > 0 && !f.hasFirst { // the first file keeps its header
 			return readoptions.ErrNotAlike
 		}
