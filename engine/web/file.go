@@ -57,6 +57,7 @@ type file struct {
 	noRanges bool
 	encoding string      // the Content-Encoding of all ranges
 	copy     io.ReaderAt // the local copy, or nil
+	copyErr  *error      // why the last attempt at a copy has failed, or nil
 }
 
 func newFile(ctx context.Context, name string) *file {
@@ -92,7 +93,7 @@ func refusesRange(err error) bool {
 
 func (f *file) read(ctx context.Context, p []byte, at int64) error {
 	f.mu.Lock()
-	ranges := !f.noRanges
+	ranges, oldErr := !f.noRanges, f.copyErr
 	f.mu.Unlock()
 	if ranges {
 		if err := f.readRanges(ctx, p, at); err != nil && !refusesRange(err) {
@@ -101,7 +102,7 @@ func (f *file) read(ctx context.Context, p []byte, at int64) error {
 			return nil
 		}
 	}
-	content, err := f.download(ctx)
+	content, err := f.download(ctx, oldErr)
 	if err == nil {
 		_, err = content.ReadAt(p, at)
 	}
@@ -144,12 +145,16 @@ func (f *file) saw(p []byte, at int64) bool {
 }
 
 // download returns the copy of the file, and makes it if there is none. It lasts until release.
-func (f *file) download(ctx context.Context) (io.ReaderAt, error) {
+// oldErr is f.copyErr when the read began: all reads that are in flight share an attempt that fails.
+func (f *file) download(ctx context.Context, oldErr *error) (io.ReaderAt, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.noRanges = true
 	if f.copy != nil {
 		return f.copy, nil
+	}
+	if f.copyErr != oldErr {
+		return nil, *f.copyErr
 	}
 	size, before := f.size, f.seen
 	err := f.get(ctx, span{}, func(h http.Header, body io.Reader) error {
@@ -165,6 +170,9 @@ func (f *file) download(ctx context.Context) (io.ReaderAt, error) {
 		f.seen = map[span]uint64{{0, n}: sum}
 		return nil
 	})
+	if err != nil && ctx.Err() == nil {
+		f.copyErr = &err
+	}
 	return f.copy, err
 }
 
