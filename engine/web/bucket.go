@@ -92,7 +92,7 @@ func (b *bucket) call(ctx context.Context, try func(context.Context, *minio.Core
 		failure.code = e.Code
 		return failure
 	}
-	return retry(ctx, func() error { return throttled(ctx, b.endpoint.Host+"/"+b.name, attempt) })
+	return retry(ctx, throttled(ctx, b.endpoint.Host+"/"+b.name, attempt))
 }
 
 // refusedKey is the context key under which the header of an error response is stored.

@@ -59,9 +59,7 @@ func (site) List(ctx context.Context, address objstore.Address, direct bool) ([]
 		server = u.Host
 	}
 	f.get = func(ctx context.Context, s span, read func(http.Header, io.Reader) error) error {
-		return retry(ctx, func() error {
-			return throttled(ctx, server, func() error { return get(ctx, client, address, s, read) })
-		})
+		return retry(ctx, throttled(ctx, server, func() error { return get(ctx, client, address, s, read) }))
 	}
 	first, err := f.probe(ctx, wasRecent(address))
 	if err != nil {

@@ -2,8 +2,11 @@ package web
 
 import (
 	"context"
+	"errors"
 	"maps"
+	"net"
 	"slices"
+	"sort"
 	"sync"
 	"time"
 
@@ -20,15 +23,21 @@ const (
 )
 
 // throttle limits the requests that the process has in flight to one server or bucket. If that says
-// that it is busy, the limit is halved, and then grows by at most one in a round trip (additive
-// increase, multiplicative decrease, as in TCP).
+// that it is busy, or drops a connection, the limit is halved, and then grows by at most one in a
+// round trip (additive increase, multiplicative decrease, as in TCP).
 type throttle struct {
 	limit, most float64
 	wasBusy     bool
 	halvings    int // a request from before the last one does not halve the limit again
 	running     int
-	waiting     []chan struct{} // oldest first; each is closed when its request counts as running
+	waiting     []*waiter // those with the most failures first, and then the oldest
 	used        time.Time
+}
+
+// waiter is a request in the queue of a throttle.
+type waiter struct {
+	failures int
+	turn     chan struct{} // closed when the request counts as running
 }
 
 var throttles = struct {
@@ -36,25 +45,36 @@ var throttles = struct {
 	byServer   map[string]*throttle
 }{byServer: map[string]*throttle{}}
 
-// throttled calls try, which sends one request, as soon as the limit of a server allows that.
-func throttled(ctx context.Context, server string, try func() error) (err error) {
-	t, turn := enqueue(server)
+// throttled returns try, which sends one request, as a function for retry that waits until the limit
+// of a server allows that. A request that has failed goes ahead of others, so the error of a server
+// that stays down does not wait for all their tries.
+func throttled(ctx context.Context, server string, try func() error) func() error {
+	failures := -1
+	return func() error {
+		failures++
+		return sendInTurn(ctx, server, failures, try)
+	}
+}
+
+func sendInTurn(ctx context.Context, server string, failures int, try func() error) (err error) {
+	w := &waiter{failures, make(chan struct{})}
+	t := enqueue(server, w)
 	select {
-	case <-turn:
+	case <-w.turn:
 	case <-ctx.Done():
-		if t.leaveQueue(turn) {
+		if t.leaveQueue(w) {
 			return context.Cause(ctx)
 		}
 	}
 	throttles.Lock()
 	halvings := t.halvings
 	throttles.Unlock()
-	defer func() { t.finish(halvings, err) }()
+	defer func() { t.finish(halvings, err, ctx.Err() == nil && isOverload(err)) }()
 	return try()
 }
 
-// enqueue returns the throttle of a server, and a channel that is closed when a request may be sent.
-func enqueue(server string) (*throttle, chan struct{}) {
+// enqueue adds w to the throttle of a server, and returns that.
+func enqueue(server string, w *waiter) *throttle {
 	throttles.Lock()
 	defer throttles.Unlock()
 	t := throttles.byServer[server]
@@ -64,27 +84,27 @@ func enqueue(server string) (*throttle, chan struct{}) {
 		t = &throttle{limit: min(initialRequests, most), most: most}
 		throttles.byServer[server] = t
 	}
-	turn := make(chan struct{})
-	t.waiting = append(t.waiting, turn)
+	at := sort.Search(len(t.waiting), func(i int) bool { return t.waiting[i].failures < w.failures })
+	t.waiting = slices.Insert(t.waiting, at, w)
 	t.admit()
-	return t, turn
+	return t
 }
 
 func (t *throttle) isStale() bool { return t.running == 0 && time.Since(t.used) > rememberTime }
 
-// admit lets the oldest requests run, as far as the limit allows.
+// admit lets the first requests run, as far as the limit allows.
 func (t *throttle) admit() {
 	for len(t.waiting) > 0 && t.running < int(t.limit) {
-		close(t.waiting[0])
+		close(t.waiting[0].turn)
 		t.waiting, t.running = t.waiting[1:], t.running+1
 	}
 }
 
 // leaveQueue returns false if the request counts as running already.
-func (t *throttle) leaveQueue(turn chan struct{}) bool {
+func (t *throttle) leaveQueue(w *waiter) bool {
 	throttles.Lock()
 	defer throttles.Unlock()
-	i := slices.Index(t.waiting, turn)
+	i := slices.Index(t.waiting, w)
 	if i >= 0 {
 		t.waiting = slices.Delete(t.waiting, i, i+1)
 	}
@@ -92,11 +112,11 @@ func (t *throttle) leaveQueue(turn chan struct{}) bool {
 }
 
 // finish ends a request that has begun after some halvings.
-func (t *throttle) finish(halvings int, err error) {
+func (t *throttle) finish(halvings int, err error, overloaded bool) {
 	throttles.Lock()
 	defer throttles.Unlock()
 	switch {
-	case isBusy(err) && halvings == t.halvings:
+	case overloaded && halvings == t.halvings:
 		t.limit, t.wasBusy, t.halvings = max(min(t.limit, float64(t.running))/2, 1), true, halvings+1
 	case err != nil:
 	case t.wasBusy:
@@ -108,8 +128,15 @@ func (t *throttle) finish(halvings int, err error) {
 	t.admit()
 }
 
-// isBusy reports whether a server has answered that it is overloaded or failing.
-func isBusy(err error) bool {
+// isOverload reports whether a server has answered that it is overloaded or failing, or has dropped
+// the connection, as some do with those beyond a number. A timeout does not count, since fewer
+// requests would only wait for more of them in a row.
+func isOverload(err error) bool {
+	if err == nil {
+		return false
+	}
 	n, _ := triesAfter(err)
-	return n == busyTries
+	network, ok := errors.AsType[net.Error](err)
+	isTimeout := ok && network.Timeout()
+	return n == busyTries || n == tries && !isTimeout
 }

@@ -3,6 +3,7 @@ package web
 import (
 	"context"
 	"errors"
+	"io"
 	"net/http"
 	"sync"
 	"sync/atomic"
@@ -12,8 +13,10 @@ import (
 	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
+var errSlowDown = byStatus(http.StatusServiceUnavailable, nil, errors.New("slow down"))
+
 // crowd sends requests with 64 goroutines to a server that takes some at a time, in simulated time.
-func crowd(t *testing.T, server string, takes int64, requests int) (refused, most int64) {
+func crowd(t *testing.T, server string, takes int64, requests int, refusal error) (refused, most int64) {
 	var now, peak, refusals atomic.Int64
 	var all sync.WaitGroup
 	try := func() error {
@@ -23,14 +26,14 @@ func crowd(t *testing.T, server string, takes int64, requests int) (refused, mos
 		time.Sleep(30 * time.Millisecond)
 		if n > takes {
 			refusals.Add(1)
-			return byStatus(http.StatusServiceUnavailable, nil, errors.New("slow down"))
+			return refusal
 		}
 		return nil
 	}
 	for range 64 {
 		all.Go(func() {
 			for range requests / 64 {
-				if err := retry(t.Context(), func() error { return throttled(t.Context(), server, try) }); err != nil {
+				if err := retry(t.Context(), throttled(t.Context(), server, try)); err != nil {
 					t.Errorf("%d at a time: %v", takes, err)
 				}
 			}
@@ -46,13 +49,44 @@ func TestABusyServerGetsFewerRequests(t *testing.T) {
 	for takes, mostRefused := range map[int64]int64{1: requests / 4, 4: requests / 8, 16: requests / 8, 64: 0} {
 		nodetest.Bubble(t, func(t *testing.T) {
 			began := time.Now()
-			refused, most := crowd(t, t.Name(), takes, requests)
+			refused, most := crowd(t, t.Name(), takes, requests, errSlowDown)
 			best := time.Duration(requests/takes) * 30 * time.Millisecond
 			if refused > mostRefused || most < takes || time.Since(began) > 2*best+2*time.Second {
 				t.Errorf("%d at a time: %d refusals, up to %d at once, %v", takes, refused, most, time.Since(began))
 			}
 		})
 	}
+}
+
+func TestAServerThatDropsConnectionsGetsFewerRequests(t *testing.T) {
+	for _, takes := range []int64{2, 4, 16} {
+		nodetest.Bubble(t, func(t *testing.T) { crowd(t, t.Name(), takes, 1280, io.EOF) })
+	}
+}
+
+// The first error ends a statement. It must not wait until all others have had as many tries.
+func TestARequestThatIsTriedAgainGoesFirst(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
+		defer delete(throttles.byServer, t.Name())
+		ctx, cancel := context.WithCancel(t.Context())
+		var all sync.WaitGroup
+		var sent atomic.Int64
+		try := func() error {
+			sent.Add(1)
+			time.Sleep(10 * time.Second)
+			return errSlowDown
+		}
+		for range 64 {
+			all.Go(func() {
+				defer cancel()
+				_ = retry(ctx, throttled(ctx, t.Name(), try))
+			})
+		}
+		all.Wait()
+		if sent.Load() > 64+4*busyTries {
+			t.Errorf("the first error came after %d requests", sent.Load())
+		}
+	})
 }
 
 func TestACancelledRequestLeavesTheQueue(t *testing.T) {
@@ -68,7 +102,7 @@ func TestACancelledRequestLeavesTheQueue(t *testing.T) {
 					sent.Add(1)
 					time.Sleep(time.Minute)
 					return ctx.Err()
-				})
+				})()
 			})
 		}
 		all.Wait()
