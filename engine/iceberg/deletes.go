@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/engine/internal/files/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/files/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -225,10 +226,10 @@ func (d *deleter) findField(id int32) ([]*parquet.Field, *columns) {
 const pathID, positionID = 2147483546, 2147483545
 
 func (d *deleter) deletePositions(ctx context.Context, e *entry, s sor.Source) error {
-	f, _, err := parquet.OpenAs(s, s.Size(), []*parquet.Field{
+	f, _, err := parquet.OpenAs(ctx, s, s.Size(), []*parquet.Field{
 		{Name: "file_path", ID: pathID, HasID: true, Stored: []string{"file_path"}, Type: sqltype.Type{Storage: column.String}},
 		{Name: "pos", ID: positionID, HasID: true, Stored: []string{"pos"}, Type: sqltype.Type{Storage: column.Int}},
-	})
+	}, buffers.Limits{})
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/engine/internal/files/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/files/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -208,7 +209,7 @@ func (b *keyBatch) load(arrays []*column.Array, lo, n int) {
 
 // eachBatch calls use with the rows of a data file or a delete file.
 func (s *keySet) eachBatch(ctx context.Context, e *entry, content sor.Source, use func(*keyBatch) error) error {
-	f, found, err := parquet.OpenAs(content, content.Size(), s.fields)
+	f, found, err := parquet.OpenAs(ctx, content, content.Size(), s.fields, buffers.Limits{})
 	if err != nil {
 		return err
 	}

@@ -29,7 +29,8 @@ type Options struct {
 const (
 	// A plan is 1/aheadDivisor of the budget ahead of its scan, but within these bytes.
 	aheadDivisor, minAhead, maxAhead = 8, 4 << 20, MaxRequests * maxRequest
-	defaultAhead                     = 32 << 20 // without a budget
+	// DefaultAhead is the bytes that a plan without a budget is ahead.
+	DefaultAhead = 32 << 20
 	// maxAheadBlocks limits it for ranges that are tiny.
 	maxAheadBlocks = 16 * MaxRequests
 	// growth is the multiple of the bytes of its ended steps that a scan which may stop is ahead.
@@ -118,7 +119,7 @@ func (p *Plan) begin(first, last int) {
 
 // mostAhead returns the bytes up to which steps are planned before they begin.
 func (p *Plan) mostAhead() int64 {
-	most := int64(defaultAhead)
+	most := int64(DefaultAhead)
 	if m := p.options.Memory; m != nil {
 		most = min(max(m.Limit()/aheadDivisor, minAhead), maxAhead)
 	}

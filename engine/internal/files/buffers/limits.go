@@ -1,10 +1,14 @@
 package buffers
 
 import (
+	"context"
 	"math"
 	"math/bits"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/files/prefetch"
 	"github.com/eau2db/eau2/internal/system/schedule"
 )
 
@@ -18,11 +22,24 @@ type Limits struct {
 
 	budget int64
 	mapped *mappings
+	room   *semaphore.Weighted // see AwaitRoom
 }
 
 // NewLimits returns the limits for a budget.
 func NewLimits(budget int64) Limits {
-	return Limits{budget: budget, mapped: &mappings{all: map[Key]*Mapped{}, recent: map[int][]*Mapped{}}}
+	l := Limits{budget: budget, mapped: &mappings{all: map[Key]*Mapped{}, recent: map[int][]*Mapped{}}}
+	l.room = semaphore.NewWeighted(min(l.share(8, prefetch.DefaultAhead), 8*prefetch.DefaultAhead))
+	return l
+}
+
+// AwaitRoom waits until a remote file that is being opened may read some bytes of its values, or
+// until ctx ends. Many files are opened at a time, and no budget counts what their plans fetch.
+func (l Limits) AwaitRoom(ctx context.Context, bytes int64) (release func()) {
+	bytes = min(max(bytes, 0), prefetch.DefaultAhead)
+	if !l.Remote || !l.IsSet() || l.room.Acquire(ctx, bytes) != nil {
+		return func() {}
+	}
+	return func() { l.room.Release(bytes) }
 }
 
 // IsSet reports whether there are limits.

@@ -72,6 +72,7 @@ func (r *arrowReader) widen(ctx context.Context) error {
 	if !slices.ContainsFunc(r.schema.Fields(), mayBeWide) {
 		return nil
 	}
+	defer r.limits.AwaitRoom(ctx, r.source.Size())()
 	remote := prefetch.NewPlan(ctx, len(r.records), func(i int) []prefetch.Range {
 		return []prefetch.Range{{File: r.source, At: r.records[i].at, N: r.records[i].size}}
 	}, prefetch.Options{})

@@ -12,7 +12,7 @@ import (
 )
 
 func openParquet(ctx context.Context, s Source, l buffers.Limits) (Reader, error) {
-	f, err := parquet.Open(s, s.Size())
+	f, err := parquet.OpenWithin(ctx, s, s.Size(), l)
 	if err != nil {
 		return nil, err
 	}

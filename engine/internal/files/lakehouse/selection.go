@@ -238,7 +238,8 @@ func (f *OpenFile) readFooter(
 		return err
 	}
 	f.table = format.TableFile{Name: in.Name(), Constants: f.Constants}
-	if f.table.File, f.table.Columns, err = parquet.OpenAs(f.Content, f.Content.Size(), fields); err != nil {
+	f.table.File, f.table.Columns, err = parquet.OpenAs(ctx, f.Content, f.Content.Size(), fields, limits)
+	if err != nil {
 		return err
 	}
 	for chunk := range f.table.File.Chunks() {

@@ -1,6 +1,7 @@
 package parquet
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
 	"io"
@@ -50,9 +51,14 @@ const magic, encrypted = "PAR1", "PARE"
 
 // Open reads the footer of a file of size bytes.
 func Open(r io.ReaderAt, size int64) (*File, error) {
+	return OpenWithin(context.Background(), r, size, buffers.Limits{})
+}
+
+// OpenWithin is Open for one of the files of a table. Only Limit cuts its chunks.
+func OpenWithin(ctx context.Context, r io.ReaderAt, size int64, l buffers.Limits) (*File, error) {
 	f, err := openFooter(r, size)
 	if err == nil {
-		f.findFields()
+		f.findFields(ctx, l)
 	}
 	return f, err
 }
@@ -108,11 +114,11 @@ func openFooter(r io.ReaderAt, size int64) (*File, error) {
 }
 
 // findFields sets the types of the columns, and adds their leaves.
-func (f *File) findFields() {
+func (f *File) findFields(ctx context.Context, l buffers.Limits) {
 	f.findHugeIntegers()
 	for _, n := range (&node{leaf: -1, children: f.columns}).appendLeaves(nil) {
 		if n.mayBeWide() {
-			f.widen(n)
+			f.widen(ctx, l, n)
 		}
 	}
 	for col, c := range f.columns {
@@ -141,7 +147,7 @@ func (f *File) ReadBinaryAsText() {
 		}
 	}
 	f.fields, f.parts = nil, nil
-	f.findFields()
+	f.findFields(context.Background(), f.limits)
 }
 
 var errEncrypted = errors.New("it is encrypted, and eau2 has no key")

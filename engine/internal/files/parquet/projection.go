@@ -1,6 +1,7 @@
 package parquet
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/internal/types/times"
 )
@@ -41,7 +43,9 @@ type projection struct {
 
 // OpenAs is Open for a file of a table. The File has only columns among the fields, with their
 // names and their members. columns has the number of each field there, or -1.
-func OpenAs(r io.ReaderAt, size int64, fields []*Field) (f *File, columns []int, err error) {
+func OpenAs(
+	ctx context.Context, r io.ReaderAt, size int64, fields []*Field, l buffers.Limits,
+) (f *File, columns []int, err error) {
 	if f, err = openFooter(r, size); err != nil {
 		return nil, nil, err
 	}
@@ -55,7 +59,7 @@ func OpenAs(r io.ReaderAt, size int64, fields []*Field) (f *File, columns []int,
 		return nil, nil, err
 	}
 	f.types = nil
-	f.findFields()
+	f.findFields(ctx, l)
 	return f, columns, nil
 }
 

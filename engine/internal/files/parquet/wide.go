@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/engine/internal/files/typetext"
 	"github.com/eau2db/eau2/internal/files/prefetch"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -30,14 +31,19 @@ func (n *node) mayBeWide() bool {
 
 // widen gives a leaf the width that its numbers need. It reads the row groups of which the footer
 // does not tell, on several threads.
-func (f *File) widen(n *node) {
+func (f *File) widen(ctx context.Context, l buffers.Limits, n *node) {
 	var unknown []int
+	var bytes int64
 	for group := range f.groups {
 		if !f.widenByBounds(n, group) {
-			unknown = append(unknown, group)
+			unknown, bytes = append(unknown, group), bytes+f.groups[group].columns[n.leaf].size
 		}
 	}
-	remote := f.planGroups(context.Background(), len(unknown), func(step int) []prefetch.Range {
+	if unknown == nil {
+		return
+	}
+	defer l.AwaitRoom(ctx, bytes)()
+	remote := f.planGroups(ctx, len(unknown), func(step int) []prefetch.Range {
 		c := &f.groups[unknown[step]].columns[n.leaf]
 		return []prefetch.Range{{File: f.r, At: c.start(), N: c.size}}
 	})
