@@ -3,8 +3,6 @@ package sor
 import (
 	"context"
 	"io"
-	"sync"
-	"sync/atomic"
 
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/files/prefetch"
@@ -78,35 +76,3 @@ func (rd *reader) prefetchStream(ctx context.Context, text io.Reader) (_ io.Read
 	before := rd.meter.bytes.Load()
 	return remote.Follow(text, func() int64 { return rd.meter.bytes.Load() - before }), remote.Close
 }
-
-// firstAlone hands out further parts only when the worker of the first comes back. A query with a
-// LIMIT mostly ends before, and fetches no part for each thread.
-type firstAlone struct {
-	parts
-	first  atomic.Pointer[lineReader] // identifies that worker
-	isBack chan struct{}
-	once   sync.Once
-}
-
-func newFirstAlone(p parts) *firstAlone { return &firstAlone{parts: p, isBack: make(chan struct{})} }
-
-func (f *firstAlone) take(ctx context.Context, lines *lineReader) (part, error) {
-	if f.first.CompareAndSwap(nil, lines) {
-		p, err := f.parts.take(ctx, lines)
-		if err != nil {
-			f.open()
-		}
-		return p, err
-	}
-	if f.first.Load() == lines {
-		f.open()
-	}
-	select {
-	case <-f.isBack:
-		return f.parts.take(ctx, lines)
-	case <-ctx.Done():
-		return part{}, ctx.Err()
-	}
-}
-
-func (f *firstAlone) open() { f.once.Do(func() { close(f.isBack) }) }

@@ -45,6 +45,7 @@ func (rd *reader) sizeParts() (part int64) {
 func (rd *reader) runWorkers(ctx context.Context, state *runningTotal, chunk int64) (before int64, err error) {
 	g, gctx := task.WithContext(ctx)
 	var source parts
+	var start *task.SlowStart
 	workers := rd.workers
 	switch {
 	case rd.o.SQL.Hooks.Hand != nil:
@@ -56,7 +57,7 @@ func (rd *reader) runWorkers(ctx context.Context, state *runningTotal, chunk int
 		defer rd.prefetchRanges(ctx, r).Close()
 		source, workers = r, int(min(int64(workers), r.count()))
 		if r.remote != nil && rd.o.SQL.Hooks.MayStop {
-			source = newFirstAlone(r)
+			start = task.NewSlowStart(workers) // each would fetch a part
 		}
 	default:
 		const most = 8 // workers are faster than any stream, and each has a part in memory
@@ -68,8 +69,13 @@ func (rd *reader) runWorkers(ctx context.Context, state *runningTotal, chunk int
 			return err
 		})
 	}
-	for range workers {
-		g.Work(gctx, func(ctx context.Context) error { return newWorker(rd).run(ctx, source) })
+	for w := range workers {
+		g.Work(gctx, func(ctx context.Context) error {
+			if !start.Wait(ctx, w) {
+				return ctx.Err()
+			}
+			return newWorker(rd).run(ctx, source, start)
+		})
 	}
 	err = g.Wait()
 	return before, err

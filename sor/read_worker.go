@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
@@ -176,11 +177,12 @@ func newWorker(rd *reader) *worker {
 }
 
 // run reads parts until there are no more.
-func (w *worker) run(ctx context.Context, source parts) error {
+func (w *worker) run(ctx context.Context, source parts, start *task.SlowStart) error {
 	defer w.memory.close()
 	for {
 		p, err := source.take(ctx, w.lines)
 		if errors.Is(err, io.EOF) {
+			start.Advance()
 			return nil
 		}
 		if err != nil {
@@ -196,6 +198,7 @@ func (w *worker) run(ctx context.Context, source parts) error {
 		if err := w.finish(ctx, p); err != nil {
 			return err
 		}
+		start.Advance()
 	}
 }
 

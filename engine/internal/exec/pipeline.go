@@ -38,10 +38,10 @@ func (q *query) pipeline(src source, s sink) (err error) {
 	counted, large := q.losses != nil, q.newLargeRows(len(workers))
 	var next atomic.Int64
 	var all sync.WaitGroup
-	awaitFirst, firstDone := newStartGate(src)
+	start := slowStartOf(src, len(workers))
 	for w := range workers {
 		work := func() error {
-			if w > 0 && !awaitFirst(ctx) {
+			if !start.Wait(ctx, w) {
 				return nil
 			}
 			own, lost, admit := &workers[w].ctx, &workers[w].losses, large.worker(w)
@@ -65,8 +65,9 @@ func (q *query) pipeline(src source, s sink) (err error) {
 				} else if err != nil {
 					return err
 				}
-				firstDone()
+				start.Advance()
 			}
+			start.Advance()
 			return nil
 		}
 		if len(workers) == 1 && q.loop != nil { // a goroutine would take longer than a small round

@@ -238,9 +238,6 @@ func (s *scan) morsels() int { return len(s.parts) }
 
 func (s *scan) mostWorkers() int { return len(s.workers) }
 
-// startsAlone implements cautiousSource. Each worker would fetch the bytes of a morsel.
-func (s *scan) startsAlone() bool { return s.prefetcher != nil && s.mayStop }
-
 // numbered returns true, because the parts may be read in another order than that of their rows.
 func (s *scan) numbered() bool { return true }
 

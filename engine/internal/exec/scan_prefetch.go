@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/files/prefetch"
+	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/contract"
 )
 
@@ -75,8 +76,11 @@ func (r *prefetcher) isCold() bool {
 	if cols == nil {
 		cols = s.all
 	}
+	if len(s.parts) < 2 {
+		return false
+	}
 	last := s.parts[len(s.parts)-1].chunk
-	return len(s.parts) > 1 && prefetch.IsCold(appendRanges(nil, r.table, s.node, last, cols[:min(len(cols), 1)], math.MaxInt))
+	return prefetch.IsCold(appendRanges(nil, r.table, s.node, last, cols[:min(len(cols), 1)], math.MaxInt))
 }
 
 func prefetchOptions(m *Memory) prefetch.Options {
@@ -163,6 +167,15 @@ func (r *prefetcher) close() {
 	if r != nil {
 		r.Close()
 	}
+}
+
+// slowStartOf returns nil unless src is a scan that may stop, and of which each worker would fetch
+// the bytes of a morsel.
+func slowStartOf(src source, workers int) *task.SlowStart {
+	if s, ok := plainSource(src).(*scan); ok && s.prefetcher != nil && s.mayStop {
+		return task.NewSlowStart(workers)
+	}
+	return nil
 }
 
 // mayStop reports whether the rows of s go to a LIMIT before the pipeline ends.

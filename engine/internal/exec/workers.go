@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"math"
-	"sync"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
@@ -133,29 +132,6 @@ func (q *query) reserveReaders(n plan.Node, most int) (workers int, taken int64)
 
 // limitedSource is a source that has buffers for only some workers.
 type limitedSource interface{ mostWorkers() int }
-
-// cautiousSource is a source whose morsels may cost much, although the first may be all that is needed.
-type cautiousSource interface {
-	// startsAlone reports whether the other workers should wait until one has read the first morsel.
-	startsAlone() bool
-}
-
-// newStartGate returns a function with which the other workers wait for the first, and one that it
-// calls after each morsel. wait returns false if ctx has ended.
-func newStartGate(src source) (wait func(context.Context) bool, done func()) {
-	if cautious, ok := plainSource(src).(cautiousSource); !ok || !cautious.startsAlone() {
-		return func(context.Context) bool { return true }, func() {}
-	}
-	gate := make(chan struct{})
-	return func(ctx context.Context) bool {
-		select {
-		case <-gate:
-			return true
-		case <-ctx.Done():
-			return false
-		}
-	}, sync.OnceFunc(func() { close(gate) })
-}
 
 type readersKey struct{}
 
