@@ -10,12 +10,16 @@ import (
 	"sync"
 	"time"
 
+	"github.com/eau2db/eau2/internal/files/prefetch"
 	"github.com/eau2db/eau2/internal/system/machine"
 )
 
 const (
 	// A server gets initialRequests at a time, and one more for each response, up to maxRequests.
-	initialRequests, maxRequests = 32, 256
+	initialRequests, maxRequests = prefetch.MaxRequests, 256
+	// smallRequests is the limit of a web server until it has kept a connection open. A simple one
+	// takes a new connection for each request, and drops those beyond a backlog of five.
+	smallRequests = 6
 	// slowGrowth is the least number of responses after which a busy server gets one more.
 	slowGrowth = 16
 	// rememberTime is how long the limit of an idle server is kept.
@@ -27,12 +31,16 @@ const (
 // round trip (additive increase, multiplicative decrease, as in TCP).
 type throttle struct {
 	limit, most float64
+	mayBeSmall  bool
 	wasBusy     bool
 	halvings    int // a request from before the last one does not halve the limit again
 	running     int
 	waiting     []*waiter // those with the most failures first, and then the oldest
 	used        time.Time
 }
+
+// server names a throttle. bucket is "" for a web server.
+type server struct{ host, bucket string }
 
 // waiter is a request in the queue of a throttle.
 type waiter struct {
@@ -42,23 +50,23 @@ type waiter struct {
 
 var throttles = struct {
 	sync.Mutex // guards the throttles, too
-	byServer   map[string]*throttle
-}{byServer: map[string]*throttle{}}
+	byServer   map[server]*throttle
+}{byServer: map[server]*throttle{}}
 
 // throttled returns try, which sends one request, as a function for retry that waits until the limit
 // of a server allows that. A request that has failed goes ahead of others, so the error of a server
 // that stays down does not wait for all their tries.
-func throttled(ctx context.Context, server string, try func() error) func() error {
+func throttled(ctx context.Context, to server, try func() error) func() error {
 	failures := -1
 	return func() error {
 		failures++
-		return sendInTurn(ctx, server, failures, try)
+		return sendInTurn(ctx, to, failures, try)
 	}
 }
 
-func sendInTurn(ctx context.Context, server string, failures int, try func() error) (err error) {
+func sendInTurn(ctx context.Context, to server, failures int, try func() error) (err error) {
 	w := &waiter{failures, make(chan struct{})}
-	t := enqueue(server, w)
+	t := enqueue(to, w)
 	select {
 	case <-w.turn:
 	case <-ctx.Done():
@@ -74,15 +82,15 @@ func sendInTurn(ctx context.Context, server string, failures int, try func() err
 }
 
 // enqueue adds w to the throttle of a server, and returns that.
-func enqueue(server string, w *waiter) *throttle {
+func enqueue(to server, w *waiter) *throttle {
 	throttles.Lock()
 	defer throttles.Unlock()
-	t := throttles.byServer[server]
+	t := throttles.byServer[to]
 	if t == nil || t.isStale() {
-		maps.DeleteFunc(throttles.byServer, func(_ string, t *throttle) bool { return t.isStale() })
+		maps.DeleteFunc(throttles.byServer, func(_ server, t *throttle) bool { return t.isStale() })
 		most := float64(max(min(maxRequests, machine.OpenFiles()/4), 1)) // each has a descriptor
-		t = &throttle{limit: min(initialRequests, most), most: most}
-		throttles.byServer[server] = t
+		t = &throttle{limit: min(initialRequests, most), most: most, mayBeSmall: to.bucket == ""}
+		throttles.byServer[to] = t
 	}
 	at := sort.Search(len(t.waiting), func(i int) bool { return t.waiting[i].failures < w.failures })
 	t.waiting = slices.Insert(t.waiting, at, w)
@@ -94,9 +102,22 @@ func (t *throttle) isStale() bool { return t.running == 0 && time.Since(t.used) 
 
 // admit lets the first requests run, as far as the limit allows.
 func (t *throttle) admit() {
-	for len(t.waiting) > 0 && t.running < int(t.limit) {
+	limit := int(t.limit)
+	if t.mayBeSmall {
+		limit = min(limit, smallRequests)
+	}
+	for len(t.waiting) > 0 && t.running < limit {
 		close(t.waiting[0].turn)
 		t.waiting, t.running = t.waiting[1:], t.running+1
+	}
+}
+
+// noteKeepAlive notes that a web server has kept a connection open.
+func noteKeepAlive(host string) {
+	throttles.Lock()
+	defer throttles.Unlock()
+	if t := throttles.byServer[server{host: host}]; t != nil {
+		t.mayBeSmall = false
 	}
 }
 
