@@ -84,7 +84,7 @@ func TestARequestThatIsTriedAgainGoesFirst(t *testing.T) {
 			})
 		}
 		all.Wait()
-		if sent.Load() > 64+4*busyTries {
+		if sent.Load() > 2*initialRequests+4*busyTries { // the limit is halved after each round
 			t.Errorf("the first error came after %d requests", sent.Load())
 		}
 	})
