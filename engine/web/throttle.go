@@ -21,7 +21,7 @@ const (
 	// takes a new connection for each request, and drops those beyond a backlog of five.
 	smallRequests = 6
 	// slowGrowth is the least number of responses after which a busy server gets one more.
-	slowGrowth = 16
+	slowGrowth = 32
 	// rememberTime is how long the limit of an idle server is kept.
 	rememberTime = time.Minute
 )
