@@ -87,6 +87,7 @@ func TestS3(t *testing.T) {
 	for name, test := range map[string]func(*testing.T, *engine.Engine){
 		"write and read":    testS3Files,
 		"parts":             testS3Parts,
+		"uploads":           testS3Uploads,
 		"globs":             testS3Globs,
 		"backups":           testS3Backups,
 		"Delta":             testS3Delta,

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"strings"
 
@@ -108,7 +107,7 @@ func (e *exporter) run(ctx context.Context) error {
 	}
 	return intoDirectory(st, func(temp string) error {
 		files := &partitions{exporter: e, create: createIn(temp)}
-		if err := files.write(e.options.Threads.Threads() + 1); err != nil {
+		if err := files.write(); err != nil {
 			return err
 		}
 		return destination.SyncTree(ctx, temp) // faster than a sync after each file
@@ -176,74 +175,40 @@ func (e *exporter) writeFile(f io.Writer, o format.Options, next func() (*vector
 	return b.Flush()
 }
 
-// upload is run for a URL. It writes a temporary file first, so that a query that fails
-// changes nothing, and a request can be retried.
+// upload is run for a URL. A query that fails changes nothing there.
 func (e *exporter) upload(ctx context.Context) error {
 	st := e.copy
-	address := objstore.Parse(st.Path.Name)
-	store, err := objstore.StoreOf(address)
+	u, err := objstore.NewUpload(ctx, objstore.Parse(st.Path.Name))
 	if err != nil {
 		return err
 	}
-	if st.IsDirectory && st.Existing != syntax.KeepExisting && store.HasFiles(ctx, address) {
-		if st.Existing == syntax.RemoveExisting {
-			return errors.New("OVERWRITE cannot remove the files at a URL: use OVERWRITE_OR_IGNORE")
-		}
-		return errors.New("it has files already")
+	defer u.Close()
+	u.RemovesFiles = st.IsDirectory && st.Existing != syntax.KeepExisting // they replace none
+	switch {
+	case !st.IsDirectory:
+		err = e.uploadFile(u)
+	case !u.RemovesFiles || !u.HasFiles():
+		err = (&partitions{exporter: e, create: u.Create}).write()
+	case st.Existing == syntax.RemoveExisting:
+		err = errors.New("OVERWRITE cannot remove the files at a URL: use OVERWRITE_OR_IGNORE")
+	default:
+		err = errors.New("it has files already")
 	}
-	temp, err := stagingFile(ctx)
 	if err != nil {
 		return err
 	}
-	defer temp.Close()
-	files := &staged{File: temp, starts: map[string]int64{}}
-	if st.IsDirectory {
-		err = (&partitions{exporter: e, create: files.create}).write(1)
-	} else {
-		files.names = []string{""}
-		err = e.writeAll(temp)
-	}
-	for i := 0; i < len(files.names) && err == nil; i++ {
-		err = store.Put(ctx, address.Join(files.names[i]), files.content(i))
-	}
-	return err
+	return u.Commit()
 }
 
-// stagingFile returns a temporary file for an upload.
-func stagingFile(ctx context.Context) (*tempfile.File, error) {
-	temp, err := tempfile.SpaceOf(ctx, "").CreateTemp()
-	if errors.As(err, new(*fs.PathError)) { // Export would drop the path, as if the URL were meant
-		return nil, fmt.Errorf("make a temporary file: %v", err)
+func (e *exporter) uploadFile(u *objstore.Upload) error {
+	f, err := u.Create("")
+	if err != nil {
+		return err
 	}
-	return temp, err
-}
-
-// staged has the files of an upload, one after the other in a temporary file.
-type staged struct {
-	*tempfile.File
-	names  []string
-	starts map[string]int64
-}
-
-// create is a createFile.
-func (s *staged) create(name string) (io.WriteCloser, error) {
-	if _, ok := s.starts[name]; ok {
-		return nil, fs.ErrExist
+	if err := e.writeAll(f); err != nil {
+		return err
 	}
-	s.names, s.starts[name] = append(s.names, name), s.Size()
-	return s, nil
-}
-
-// Close ends the current file, and leaves the temporary file open.
-func (*staged) Close() error { return nil }
-
-// content returns the bytes of file i.
-func (s *staged) content(i int) *io.SectionReader {
-	start, end := s.starts[s.names[i]], s.Size()
-	if i+1 < len(s.names) {
-		end = s.starts[s.names[i+1]]
-	}
-	return io.NewSectionReader(s, start, end-start)
+	return f.Close()
 }
 
 // CopyOf returns a COPY as s runs it. In a strict session, a format that has types gets them unless

@@ -92,10 +92,10 @@ type partitions struct {
 
 // write writes all files. While the rows of one are read, earlier ones are completed, up to a
 // number of open files and a share of the budget.
-func (p *partitions) write(files int) error {
+func (p *partitions) write() error {
 	defer p.options.Join()
 	g, ctx := task.WithContext(context.Background())
-	g.SetLimit(files)
+	g.SetLimit(p.options.Threads.Threads() + 1)
 	p.mostEnding = cmp.Or(p.options.Budget/8, math.MaxInt64)
 	p.ending = semaphore.NewWeighted(p.mostEnding)
 	p.rest, _ = p.take()

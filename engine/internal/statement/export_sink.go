@@ -8,7 +8,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/files/destination"
 	"github.com/eau2db/eau2/internal/files/objstore"
-	"github.com/eau2db/eau2/internal/system/tempfile"
 )
 
 // EncodedFile is the FileSink of the process that writes the file of a COPY. Result.Export commits
@@ -17,7 +16,8 @@ type EncodedFile struct {
 	ctx    context.Context
 	path   string
 	local  *destination.File // nil before the first bytes, and for a URL
-	staged *tempfile.File    // has the bytes for a URL
+	upload *objstore.Upload  // nil before the first bytes, and for a path
+	remote io.WriteCloser    // its file
 	err    error
 }
 
@@ -41,10 +41,13 @@ func (f *EncodedFile) Append(b []byte) error {
 
 func (f *EncodedFile) open() (_ io.Writer, err error) {
 	if objstore.Is(f.path) {
-		if f.staged == nil {
-			f.staged, err = stagingFile(f.ctx)
+		if f.upload == nil {
+			f.upload, err = objstore.NewUpload(f.ctx, objstore.Parse(f.path))
 		}
-		return f.staged, err
+		if err == nil && f.remote == nil {
+			f.remote, err = f.upload.Create("")
+		}
+		return f.remote, err
 	}
 	if f.local == nil {
 		f.local, err = destination.Create(f.ctx, f.path)
@@ -65,10 +68,10 @@ func (f *EncodedFile) Reset() error {
 	if f.local != nil {
 		f.local.Abort()
 	}
-	if f.staged != nil {
-		f.staged.Close()
+	if f.upload != nil {
+		f.upload.Close()
 	}
-	f.local, f.staged, f.err = nil, nil, nil
+	f.local, f.upload, f.remote, f.err = nil, nil, nil, nil
 	return nil
 }
 
@@ -77,13 +80,10 @@ func (f *EncodedFile) commit() error {
 		f.local = nil
 		return local.Commit()
 	}
-	if f.staged == nil {
+	if f.remote == nil {
 		return cluster.ErrGarbled
-	}
-	address := objstore.Parse(f.path)
-	store, err := objstore.StoreOf(address)
-	if err != nil {
+	} else if err := f.remote.Close(); err != nil {
 		return err
 	}
-	return store.Put(f.ctx, address, io.NewSectionReader(f.staged, 0, f.staged.Size()))
+	return f.upload.Commit()
 }

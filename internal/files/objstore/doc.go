@@ -7,4 +7,6 @@
 // gets a path without secrets. Until its context ends, [Found] returns the files of this path
 // without asking a server, so code that knows only paths treats them as local ones. Reads end when
 // all statements that have found a file have ended. [Redact] hides the secrets in any string.
+//
+// An [Upload] writes files, and makes them visible when all are complete.
 package objstore
