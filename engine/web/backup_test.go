@@ -1,6 +1,7 @@
 package web_test
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -37,6 +38,47 @@ func TestBackupsInABucket(t *testing.T) {
 	if got := Text(t, e, "BACKUP INTO 's3://key:hush@data/b'", false); strings.Contains(got, "hush") {
 		t.Error(got)
 	}
+}
+
+func TestBackupsKeepManyRequestsInFlight(t *testing.T) {
+	s := serveBucket(t, "/s3", map[string]string{})
+	requests := watch(t, s, s.serve)
+	e := OpenEngine(t, engine.Options{Threads: 1})
+	ask := asker(t, e, "s3://data/b")
+	for i := range 40 { // so requests must overlap between tables
+		ask(fmt.Sprintf("CREATE TABLE t%d AS SELECT %[1]d AS a, 'x%[1]d' AS b", i), "1 row")
+	}
+	requests.expectTogether(map[string]int{`HEAD b/columns/`: 64})
+	requests.expectTogether(map[string]int{`PUT b/columns/`: 64})
+	ask("BACKUP INTO '@'", "written")
+	client := asker(t, ServeTo(t, OpenEngine(t, engine.Options{}), remote.ServeOptions{}), "s3://data/b")
+	for i, read := range []func(){
+		func() { ask("VERIFY BACKUP '@'", "intact") },
+		func() { ask("RESTORE ALL FROM '@' REPLACE", "40 tables") },
+		func() { client("RESTORE ALL FROM '@'", "40 tables") },
+	} {
+		requests.expectTogether(map[string]int{`GET b/columns/`: 64})
+		read()
+		requests.expectCounts(map[string]int{`GET b/columns/`: 80 * (i + 1)})
+	}
+	ask("FROM t39", "\n39 | 'x39'\n")
+}
+
+func TestABackupWithARefusedFileIsNotCommitted(t *testing.T) {
+	s := serveBucket(t, "/s3", map[string]string{})
+	requests := watch(t, s, func(w http.ResponseWriter, r *http.Request, key string) {
+		if r.Method == http.MethodPut && strings.HasPrefix(key, "b/columns/") {
+			w.WriteHeader(http.StatusForbidden)
+		} else {
+			s.serve(w, r, key)
+		}
+	})
+	ask := asker(t, OpenEngine(t, engine.Options{}), "s3://data/b")
+	for _, rows := range []int{1, 3_000_000} { // the error comes after the last table, or within one
+		ask(fmt.Sprintf("CREATE OR REPLACE TABLE t AS SELECT i, -i, 2 * i, 3 * i FROM RANGE(%d) r(i)", rows), "row")
+		ask("BACKUP INTO '@'", "AWS_PROFILE")
+	}
+	requests.expectCounts(map[string]int{`PUT b/(index|copies)`: 0, `DELETE b/running`: 2})
 }
 
 func testS3Backups(t *testing.T, e *engine.Engine) { checkBackupsInBucket(t, e, 300_000) }

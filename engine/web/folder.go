@@ -47,12 +47,17 @@ func (f folder) Get(ctx context.Context, name string, limit int64) (content []by
 	err = f.call(ctx, func(ctx context.Context, c *minio.Core) error {
 		var o minio.GetObjectOptions
 		o.Set("Accept-Encoding", "identity")
-		body, _, _, err := c.GetObject(ctx, f.name, f.prefix+name, o)
+		body, info, _, err := c.GetObject(ctx, f.name, f.prefix+name, o)
 		if err != nil {
 			return err
 		}
 		defer body.Close()
-		content, err = io.ReadAll(io.LimitReader(body, limit))
+		if info.Size < 0 { // the response has no Content-Length
+			content, err = io.ReadAll(io.LimitReader(body, limit))
+			return err
+		}
+		content = make([]byte, min(info.Size, limit))
+		_, err = io.ReadFull(body, content)
 		return err
 	})
 	return content, err

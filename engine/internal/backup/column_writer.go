@@ -48,40 +48,49 @@ func (w *Writer) newColumnWriter(table string, c cluster.Column) *columnWriter {
 	return cw
 }
 
-// job returns a function that stores the next array, and must be called. Several may run at once.
-func (w *columnWriter) job(ctx context.Context, a *column.Array, to *storedColumn) func() error {
-	turn, done := w.last, make(chan struct{})
-	w.last = done
-	return func() error {
-		stored, missing, err := w.choose(ctx, a, turn, done)
+// add passes the next array to a pipeline, which sets to.
+func (w *columnWriter) add(p *pipeline, a *column.Array, to *storedColumn) error {
+	j := columnJob{pipeline: p, rows: a.N, bytes: a.Size(), turn: w.last, done: make(chan struct{})}
+	w.last = j.done
+	encode := func() ([]byte, error) {
+		defer func() { a = nil }() // storing may take long
+		return encodeColumn(w.column, a)
+	}
+	return p.add(j.bytes, encode, func(content []byte) error {
+		stored, missing, err := w.choose(p.ctx, j, content)
 		*to = stored
 		if err != nil || missing == nil {
 			return err
 		}
-		return w.putOnce(ctx, missing)
-	}
+		return w.putOnce(p.ctx, missing)
+	})
 }
 
-// choose returns how to store a, and the content of the file that the place lacks for that, or nil.
-// It closes done, but not before turn is closed.
-func (w *columnWriter) choose(
-	ctx context.Context, a *column.Array, turn, done chan struct{},
-) (_ storedColumn, missing []byte, _ error) {
-	defer func() {
-		<-turn
-		w.next++
-		close(done)
-	}()
-	content, err := encodeColumn(w.column, a)
-	if err != nil {
-		return storedColumn{}, nil, err
-	}
+// columnJob is an array on its way to the place.
+type columnJob struct {
+	pipeline   *pipeline
+	rows       int
+	bytes      int64         // those that the array has taken
+	turn, done chan struct{} // are closed when the array before, and this one, have had their turn
+}
+
+// choose returns how to store an encoded array, and the content of the file that the place lacks
+// for that, or nil. Unless it fails, it ends the turn of j.
+func (w *columnWriter) choose(ctx context.Context, j columnJob, content []byte) (_ storedColumn, missing []byte, _ error) {
 	f := fileOf(content)
 	stored, has, err := w.find(ctx, f)
 	if err != nil {
 		return stored, nil, err
 	}
-	<-turn
+	select {
+	case <-j.turn:
+	case <-ctx.Done():
+		return stored, nil, ctx.Err()
+	}
+	defer func() {
+		w.next++
+		close(j.done)
+	}()
 	isExpected := w.next < len(w.previous) && w.previous[w.next].identity() == f
 	if at, found := w.position[f]; found && !isExpected {
 		w.next = at
@@ -91,10 +100,10 @@ func (w *columnWriter) choose(
 	}
 	for at := w.next; at < len(w.previous) && (at == w.next || w.probes < maxProbes); at++ {
 		old := w.previous[at]
-		deleted := old.rows + old.deletedRows - a.N
-		mayFit := old.rows > a.N || old.deletedRows > 0 && old.live == f // or its vector is lost
-		if mayFit && deleted <= a.N {
-			if vector := w.deletionsFrom(ctx, old, content, a.N); vector != nil {
+		deleted := old.rows + old.deletedRows - j.rows
+		mayFit := old.rows > j.rows || old.deletedRows > 0 && old.live == f // or its vector is lost
+		if mayFit && deleted <= j.rows {
+			if vector := w.deletionsFrom(ctx, j, old, content); vector != nil {
 				w.next = at
 				return storedColumn{old.file, deleted, fileOf(vector), f}, vector, nil
 			}
@@ -108,7 +117,13 @@ func (w *columnWriter) choose(
 
 // deletionsFrom returns a deletion vector that makes content of the file of old, if one is much
 // smaller. Otherwise, and after any error, it returns nil, so that content is written.
-func (w *columnWriter) deletionsFrom(ctx context.Context, old previousColumn, content []byte, rows int) []byte {
+func (w *columnWriter) deletionsFrom(ctx context.Context, j columnJob, old previousColumn, content []byte) []byte {
+	release, err := j.pipeline.previous.take(ctx, max(j.bytes, old.size))
+	if err != nil {
+		return nil
+	}
+	defer release()
+	rows := j.rows
 	all, err := w.place.readArray(ctx, old.file, w.column.Type, old.rows+old.deletedRows)
 	if err != nil {
 		return nil

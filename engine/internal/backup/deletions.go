@@ -86,18 +86,29 @@ func (p *Place) readArray(ctx context.Context, f file, typ column.Type, rows int
 	return a, unreadable(f, err)
 }
 
-// readLive returns the rows of s that are not deleted.
-func (p *Place) readLive(ctx context.Context, s storedColumn, typ column.Type, rows int) (*column.Array, error) {
-	a, err := p.readArray(ctx, s.file, typ, rows+s.deletedRows)
-	if err != nil || s.deletedRows == 0 {
-		return a, err
+// fetchedColumn has the contents of the files of a storedColumn.
+type fetchedColumn struct {
+	storedColumn
+	content, vector []byte
+}
+
+// fetch reads the files of s.
+func (p *Place) fetch(ctx context.Context, s storedColumn) (c fetchedColumn, err error) {
+	c.storedColumn = s
+	if c.content, err = p.read(ctx, s.file); err == nil && s.deletedRows > 0 {
+		c.vector, err = p.read(ctx, s.deletions)
 	}
-	vector, err := p.read(ctx, s.deletions)
-	if err != nil {
-		return nil, err
+	return c, err
+}
+
+// liveRows returns the rows of c that are not deleted.
+func (c fetchedColumn) liveRows(typ column.Type, rows int) (*column.Array, error) {
+	a, err := decodeColumn(c.content, typ, rows+c.deletedRows)
+	if err != nil || c.deletedRows == 0 {
+		return a, unreadable(c.file, err)
 	}
-	a, err = applyDeletions(a, vector, rows)
-	return a, unreadable(s.deletions, err)
+	a, err = applyDeletions(a, c.vector, rows)
+	return a, unreadable(c.deletions, err)
 }
 
 // unreadable returns the Damage for an error of decoding f, or nil for nil.

@@ -74,6 +74,7 @@ func (p *testPlace) begin(table floatTable) *Writer {
 	w, err := p.NewWriter(p.t.Context(), p.now, func(int) {})
 	p.must(err)
 	p.must(w.Add(p.t.Context(), "t", table))
+	p.must(w.flush())
 	return w
 }
 

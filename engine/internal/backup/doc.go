@@ -26,6 +26,12 @@
 // marker of one for that of the other. A Writer writes its marker, and begins again with a later
 // time if it then finds another marker or an index with the same.
 //
+// # Requests
+//
+// Up to 64 requests to a bucket are in flight, whatever the number of threads, for files that take
+// an eighth of the memory budget or 128 MB at most. A Writer encodes the next arrays and tables
+// meanwhile. A Reader and [Verify] fetch the files ahead, in the order of the index.
+//
 // # Pruning
 //
 // [Place.Prune] durably removes indexes, and then the files that no index names. A Writer may be

@@ -60,7 +60,7 @@ func TestAPeriodKeepsTheBackupOfASlowClock(t *testing.T) {
 		time.Sleep(9 * 24 * time.Hour)
 		p.prune(Retention{Since: new(time.Now().AddDate(0, 0, -1))})
 		p.expectBackups(names[1:]...)
-		if got, err := p.choose(t.Context(), Choice{Time: new(TimeOf(names[1]))}); got != names[1] {
+		if got, err := (Choice{Time: new(TimeOf(names[1]))}).among(names[1:]); got != names[1] {
 			t.Errorf("AT chooses %s, %v", got, err)
 		}
 	})

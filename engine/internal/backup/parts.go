@@ -3,6 +3,7 @@ package backup
 import (
 	"context"
 	"math"
+	"sync"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
@@ -34,6 +35,25 @@ func reserve(ctx context.Context, bytes int64) (release func()) {
 		return func() {}
 	}
 	return func() { m.Shrink(partCopies * bytes) }
+}
+
+// The bytes of files that wait to be written or decoded are within these bounds.
+const minTransferBytes, maxTransferBytes = 1 << 20, 128 << 20
+
+// reserveTransfer returns how many bytes of files may be on their way, given how many there are.
+// That is an eighth of the budget at most, and less if queries have it.
+func reserveTransfer(ctx context.Context, total int64) (bytes int64, release func()) {
+	bytes = min(max(total, 1), maxTransferBytes)
+	m := exec.MemoryOf(ctx, nil)
+	if m == nil {
+		return bytes, func() {}
+	}
+	for bytes = min(bytes, m.Limit()/8); bytes > minTransferBytes; bytes /= 2 {
+		if m.GrowLeaving(bytes, m.Limit()/4, "the files of a backup") == nil {
+			return bytes, sync.OnceFunc(func() { m.Shrink(bytes) })
+		}
+	}
+	return minTransferBytes, func() {}
 }
 
 // ReadColumn returns a column of the current part of a table. The caller may keep it.

@@ -19,11 +19,24 @@ import (
 // The subdirectories of a place.
 const indexDir, copiesDir, columnsDir, markersDir, orderDir = "index", "copies", "columns", "running", "order"
 
-// parallelFiles is the number of files that are written or read at a time.
-const parallelFiles = 4
+const (
+	parallelFiles    = 4  // are encoded or decoded at a time, and written or read in a directory
+	parallelRequests = 64 // are in flight to a bucket
+)
 
 // Place is a directory or a prefix in a bucket, with any number of backups. Close it after use.
-type Place struct{ folder objstore.Folder }
+type Place struct {
+	folder   objstore.Folder
+	isRemote bool
+}
+
+// requests returns the number of files that are written or read at a time.
+func (p *Place) requests() int {
+	if p.isRemote {
+		return parallelRequests
+	}
+	return parallelFiles
+}
 
 var (
 	errNoName      = errors.New("a place is the name of a directory, or s3://bucket/prefix")
@@ -55,7 +68,7 @@ func open(ctx context.Context, location string, creates bool) (*Place, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Place{localFolder{root}}, nil
+	return &Place{folder: localFolder{root}}, nil
 }
 
 func openRemote(ctx context.Context, address objstore.Address) (*Place, error) {
@@ -71,7 +84,7 @@ func openRemote(ctx context.Context, address objstore.Address) (*Place, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Place{folder}, nil
+	return &Place{folder: folder, isRemote: true}, nil
 }
 
 // Close releases p.
@@ -99,12 +112,9 @@ type Choice struct {
 	Time *time.Time // the latest that has not begun after it
 }
 
-// choose returns the name of a backup. It never falls back to an earlier one because of damage.
-func (p *Place) choose(ctx context.Context, c Choice) (string, error) {
-	names, err := p.Backups(ctx)
+// among returns one of the Backups. It never falls back to an earlier one because of damage.
+func (c Choice) among(names []string) (string, error) {
 	switch {
-	case err != nil:
-		return "", err
 	case len(names) == 0:
 		return "", errNoBackups
 	case slices.Contains(names, c.Name):
@@ -114,7 +124,7 @@ func (p *Place) choose(ctx context.Context, c Choice) (string, error) {
 	case c.Time == nil:
 		return names[len(names)-1], nil
 	}
-	slices.Sort(names)
+	names = slices.Sorted(slices.Values(names))
 	for _, name := range slices.Backward(names) {
 		if !TimeOf(name).After(*c.Time) {
 			return name, nil
@@ -158,12 +168,8 @@ func (p *Place) Index(ctx context.Context, name string) (*Index, error) {
 	return x, nil
 }
 
-// latestFilled returns the index of the latest backup that is not empty, or nil.
-func (p *Place) latestFilled(ctx context.Context) (*Index, error) {
-	all, err := p.Backups(ctx)
-	if err != nil {
-		return nil, err
-	}
+// latestFilled returns the index of the latest of the Backups that is not empty, or nil.
+func (p *Place) latestFilled(ctx context.Context, all []string) (*Index, error) {
 	for _, name := range slices.Backward(all) {
 		if x, err := p.Index(ctx, name); err != nil || len(x.Objects) > 0 {
 			return x, err

@@ -157,7 +157,7 @@ func (r *pruner) addFilesOf(ctx context.Context, backups []string) {
 // checkFiles returns an error unless the place has all files of the latest backup.
 func (r *pruner) checkFiles(ctx context.Context, latest *Index) error {
 	files := slices.Collect(maps.Keys(latest.files()))
-	return task.ForEach(ctx, parallelFiles, len(files), func(ctx context.Context, _, i int) error {
+	return task.ForEach(ctx, r.requests(), len(files), func(ctx context.Context, _, i int) error {
 		f := files[i]
 		has, err := r.folder.Has(ctx, f.name(), f.size, f.hash)
 		if err == nil && !has {
@@ -229,7 +229,7 @@ func (r *pruner) removeBatch(ctx context.Context, batch []string, marker string)
 	rest = slices.Clone(batch)
 	obstacle, err := r.findObstacle(ctx, marker)
 	if err == nil && obstacle == "" {
-		err = task.ForEach(ctx, parallelFiles, len(batch), func(ctx context.Context, _, i int) error {
+		err = task.ForEach(ctx, r.requests(), len(batch), func(ctx context.Context, _, i int) error {
 			err := r.remove(ctx, batch[i])
 			if err == nil {
 				rest[i] = ""

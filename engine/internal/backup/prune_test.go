@@ -37,7 +37,7 @@ func (f hookedFolder) Remove(ctx context.Context, name string) error {
 
 // pruneWith keeps one backup, and calls a function before each removal.
 func (p *testPlace) pruneWith(before func(name string) error) (Pruned, error) {
-	return (&Place{hookedFolder{p.folder, before}}).Prune(p.t.Context(), Retention{Count: 1})
+	return (&Place{folder: hookedFolder{p.folder, before}}).Prune(p.t.Context(), Retention{Count: 1})
 }
 
 // twoBackups returns a place whose first backup is oldTable.

@@ -7,10 +7,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/files/objstore"
-	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/contract"
 )
 
@@ -37,7 +35,8 @@ func NewReader(ctx context.Context, location string, c Choice) (*Reader, error) 
 	} else if err != nil {
 		return nil, err
 	}
-	r := &Reader{source: p}
+	r := &Reader{}
+	r.source = &placeSource{place: p, index: &r.Index}
 	if err := r.readIndex(ctx, p, c); err != nil {
 		p.Close()
 		return nil, withAdvice(err)
@@ -47,7 +46,11 @@ func NewReader(ctx context.Context, location string, c Choice) (*Reader, error) 
 
 // readIndex takes an empty backup only if c asks for it, or if there is no other.
 func (r *Reader) readIndex(ctx context.Context, p *Place, c Choice) error {
-	name, err := p.choose(ctx, c)
+	all, err := p.Backups(ctx)
+	if err != nil {
+		return err
+	}
+	name, err := c.among(all)
 	if err != nil {
 		return err
 	}
@@ -56,7 +59,7 @@ func (r *Reader) readIndex(ctx context.Context, p *Place, c Choice) error {
 		return err
 	}
 	if len(x.Objects) == 0 && c == (Choice{}) {
-		if earlier, err := p.latestFilled(ctx); err != nil {
+		if earlier, err := p.latestFilled(ctx, all); err != nil {
 			return err
 		} else if earlier != nil {
 			x = earlier
@@ -200,25 +203,6 @@ func inColumn(o Object, col int, err error) error {
 	return fmt.Errorf("%s, column %s: %w", o, o.Schema.Columns[col].Name, err)
 }
 
-func (p *Place) chunk(ctx context.Context, o Object, seq int) ([][]byte, error) {
-	files := make([][]byte, len(o.Schema.Columns))
-	g, ctx := task.WithContext(ctx)
-	g.SetLimit(parallelFiles)
-	for col, s := range o.Chunks[seq].files {
-		g.Go(func() (err error) {
-			if files[col], err = p.liveFile(ctx, s, o.Schema.Columns[col], o.Chunks[seq].Rows); err != nil {
-				return inColumn(o, col, err)
-			}
-			return nil
-		})
-	}
-	err := g.Wait()
-	if errors.As(err, new(*Damage)) {
-		return nil, &skippable{err}
-	}
-	return files, err
-}
-
 // skippable is the error for a damaged table, with advice.
 type skippable struct{ cause error }
 
@@ -226,18 +210,6 @@ func (s *skippable) Unwrap() error { return s.cause }
 
 func (s *skippable) Error() string {
 	return withAdvice(s.cause).Error() + "; RESTORE … SKIP DAMAGED restores the rest"
-}
-
-// liveFile returns a file with the rows of s that are not deleted.
-func (p *Place) liveFile(ctx context.Context, s storedColumn, c cluster.Column, rows int) ([]byte, error) {
-	if s.deletedRows == 0 {
-		return p.read(ctx, s.file)
-	}
-	a, err := p.readLive(ctx, s, c.Type, rows)
-	if err != nil {
-		return nil, err
-	}
-	return encodeColumn(c, a)
 }
 
 // withAdvice says what to do if err is Damage.

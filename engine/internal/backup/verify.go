@@ -31,13 +31,15 @@ func Verify(ctx context.Context, location string, c Choice, progress Progress) (
 		return Report{}, err
 	}
 	defer p.Close()
-	chosen, err := p.choose(ctx, c)
-	all := []string{chosen}
-	if err == nil && c == (Choice{}) {
-		all, err = p.Backups(ctx)
-	}
+	all, err := p.Backups(ctx)
 	if err != nil {
 		return Report{}, err
+	}
+	chosen, err := c.among(all)
+	if err != nil {
+		return Report{}, err
+	} else if c != (Choice{}) {
+		all = []string{chosen}
 	}
 	v := &verifier{place: p, progress: progress, damaged: map[string]string{}}
 	for _, name := range all {
@@ -93,12 +95,8 @@ func (v *verifier) checkBackup(ctx context.Context, name string) (err error) {
 	if len(v.latest.Objects) > 0 {
 		v.filled = v.latest
 	}
-	before := v.checked
-	v.checked = map[expectation]bool{}
-	for _, o := range v.latest.Objects {
-		if err := v.checkObject(ctx, o, before); err != nil {
-			return err
-		}
+	if err := v.checkFiles(ctx); err != nil {
+		return err
 	}
 	isDamaged := func(f file) bool { return v.damaged[f.name()] != "" }
 	for e := range v.checked {
@@ -118,24 +116,56 @@ func (v *verifier) checkCopy(ctx context.Context, name string) error {
 	return nil
 }
 
-func (v *verifier) checkObject(ctx context.Context, o Object, before map[expectation]bool) error {
+// findUnchecked returns the columns of the latest backup that the one before lacks, each once.
+func (v *verifier) findUnchecked() (columns []*storedColumn) {
+	before := v.checked
+	v.checked = map[expectation]bool{}
+	for _, o := range v.latest.Objects {
+		for _, c := range o.Chunks {
+			for col, f := range c.files {
+				e := expectation{f, o.Schema.Columns[col].Type, c.Rows}
+				if !before[e] && !v.checked[e] {
+					columns = append(columns, &c.files[col])
+				}
+				v.checked[e] = true
+			}
+		}
+	}
+	return columns
+}
+
+// checkFiles reads and decodes the files of the latest backup.
+func (v *verifier) checkFiles(ctx context.Context) error {
+	left := v.findUnchecked()
 	g, ctx := task.WithContext(ctx)
 	g.SetLimit(parallelFiles)
-	for _, c := range o.Chunks {
-		for col, f := range c.files {
-			e := expectation{f, o.Schema.Columns[col].Type, c.Rows}
-			if !before[e] && !v.checked[e] {
-				g.Go(func() error { return v.note(v.checkFile(ctx, o, col, e)) })
+	files := v.place.newFetcher(ctx, left)
+	defer files.Close()
+	for _, o := range v.latest.Objects {
+		for _, c := range o.Chunks {
+			for col := range c.files {
+				if len(left) == 0 || left[0] != &c.files[col] {
+					continue
+				}
+				left = left[1:]
+				f, err := files.Next()
+				if err != nil && ctx.Err() != nil {
+					return cmp.Or(g.Wait(), err)
+				}
+				g.Go(func() error { return v.note(checkColumn(o, col, c.Rows, f, err)) })
 			}
-			v.checked[e] = true
+			v.progress(c.Rows)
 		}
-		v.progress(c.Rows)
 	}
 	return g.Wait()
 }
 
-func (v *verifier) checkFile(ctx context.Context, o Object, col int, e expectation) error {
-	if _, err := v.place.readLive(ctx, e.storedColumn, e.typ, e.rows); err != nil {
+// checkColumn decodes a column, unless fetching it has failed with err.
+func checkColumn(o Object, col, rows int, f fetchedColumn, err error) error {
+	if err == nil {
+		_, err = f.liveRows(o.Schema.Columns[col].Type, rows)
+	}
+	if err != nil {
 		return inColumn(o, col, err)
 	}
 	return nil

@@ -11,8 +11,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/semaphore"
-
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -28,9 +26,10 @@ type Writer struct {
 
 	place    *Place
 	progress Progress
-	markers  []string // those that w has written, oldest first
-	isListed bool     // the store has listed the first marker at once
-	stored   sync.Map // has the files that were passed to putOnce
+	markers  []string  // those that w has written, oldest first
+	isListed bool      // the store has listed the first marker at once
+	pipeline *pipeline // is nil before the first table, and after Close
+	stored   sync.Map  // has the files that were passed to putOnce
 
 	// These are of the latest backup that is not empty.
 	previousTables map[string]Object
@@ -85,11 +84,15 @@ func (w *Writer) begin(ctx context.Context) error {
 		return nil
 	}
 	w.findAhead(complete)
-	return w.readPrevious(ctx)
+	return w.readPrevious(ctx, complete)
 }
 
-// Close lets Prune remove files again.
+// Close stops writing, and lets Prune remove files again.
 func (w *Writer) Close(ctx context.Context) {
+	if w.pipeline != nil {
+		w.pipeline.cancel()
+		_ = w.flush() // only Commit needs the files
+	}
 	for _, marker := range w.markers {
 		w.place.unmark(ctx, marker)
 	}
@@ -117,8 +120,8 @@ func (w *Writer) checkMarker(ctx context.Context, marker string) error {
 	return err
 }
 
-func (w *Writer) readPrevious(ctx context.Context) error {
-	x, err := w.place.latestFilled(ctx)
+func (w *Writer) readPrevious(ctx context.Context, backups []string) error {
+	x, err := w.place.latestFilled(ctx, backups)
 	if err != nil || x == nil { // a backup needs no other
 		return ctx.Err()
 	}
@@ -142,15 +145,19 @@ func (w *Writer) LacksPreviousTables() bool {
 	return len(w.previousTables) > 0 && !slices.ContainsFunc(w.Objects, isPrevious)
 }
 
-// Add adds an object, and writes those of its files that the place lacks. After an error, w must
-// not be used.
+// Add adds an object, and begins to write those of its files that the place lacks. It no longer
+// needs t when it returns, but ctx must last until Commit. After an error, w can only be closed.
 func (w *Writer) Add(ctx context.Context, name string, t Table) error {
 	o := definitionOf(name, t)
 	if o.IsTable() {
-		g, ctx := task.WithContext(ctx)
-		g.SetLimit(parallelFiles)
-		err := task.Run(func() error { return w.addChunks(ctx, g, &o, t) })
-		if err := cmp.Or(g.Wait(), err); err != nil {
+		if w.pipeline == nil {
+			w.pipeline = newPipeline(ctx, w.place.requests())
+		}
+		ctx, cancel := context.WithCancel(w.pipeline.ctx)
+		defer cancel()
+		err := task.Run(func() error { return w.addChunks(ctx, &o, t) })
+		w.pipeline.encoding.Wait()
+		if err := cmp.Or(context.Cause(ctx), err); err != nil {
 			return err
 		}
 	}
@@ -158,8 +165,18 @@ func (w *Writer) Add(ctx context.Context, name string, t Table) error {
 	return nil
 }
 
-// addChunks reads the arrays of t, and stores them in the goroutines of g.
-func (w *Writer) addChunks(ctx context.Context, g *task.Group, o *Object, t Table) error {
+// flush waits until the files of all Objects are written.
+func (w *Writer) flush() error {
+	p := w.pipeline
+	if p == nil {
+		return nil
+	}
+	w.pipeline = nil
+	return p.wait()
+}
+
+// addChunks reads the arrays of t, and passes them to the pipeline.
+func (w *Writer) addChunks(ctx context.Context, o *Object, t Table) error {
 	var columns []*columnWriter
 	isCut := HasLargeChunks(ctx, t)
 	for col, c := range o.Schema.Columns {
@@ -171,8 +188,6 @@ func (w *Writer) addChunks(ctx context.Context, g *task.Group, o *Object, t Tabl
 			return err
 		}
 	}
-	limit := partBytes(ctx)
-	room := semaphore.NewWeighted(limit) // for the arrays that are being encoded
 	return EachPart(ctx, t, func(read ReadColumn) error {
 		if err := w.renewMarker(ctx); err != nil {
 			return err
@@ -184,15 +199,9 @@ func (w *Writer) addChunks(ctx context.Context, g *task.Group, o *Object, t Tabl
 				return err
 			}
 			rows = a.N
-			size := min(a.Size(), limit)
-			if err := room.Acquire(ctx, size); err != nil {
+			if err := c.add(w.pipeline, a, &files[col]); err != nil {
 				return err
 			}
-			job := c.job(ctx, a, &files[col])
-			g.Go(func() error {
-				defer room.Release(size)
-				return job()
-			})
 		}
 		o.Chunks = append(o.Chunks, Chunk{rows, files})
 		w.progress(rows)
@@ -239,7 +248,9 @@ func (w *Writer) put(ctx context.Context, name string, content []byte) error {
 
 // Commit writes the index, and returns the name of the backup, which is durable then.
 func (w *Writer) Commit(ctx context.Context) (name string, err error) {
-	if err := w.place.folder.Sync(columnsDir); err != nil {
+	if err := w.flush(); err != nil {
+		return "", err
+	} else if err := w.place.folder.Sync(columnsDir); err != nil {
 		return "", err
 	}
 	index := w.encode()
