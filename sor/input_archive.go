@@ -102,6 +102,9 @@ func (in *Input) isArchive(ctx context.Context) bool {
 
 // archive returns the format of a single file if it is an archive, and otherwise nil.
 func (in *Input) archive(ctx context.Context) (*fileformat.Format, error) {
+	if in.isParquet {
+		return nil, nil
+	}
 	n := fileformat.StartBytes
 	if fileformat.IsMember(in.name) { // a closer look would cost each file of a directory a request
 		n = magicBytes
@@ -157,7 +160,9 @@ func (in *Input) contents(ctx context.Context, o *Options) ([]*Input, error) {
 		if m.err != nil {
 			return nil, fmt.Errorf("%q in it %w: unpack the archive with another program", m.name, m.err)
 		}
-		files = append(files, m.input(in.name+"/"+m.name))
+		f := m.input(in.name + "/" + m.name)
+		f.copies = in.sharedCopies()
+		files = append(files, f)
 	}
 	return files, nil
 }

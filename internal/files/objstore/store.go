@@ -31,7 +31,8 @@ type Object struct {
 	Version string // "" if changes cannot be seen
 	ETag    string // the version as the server names it, or ""
 	OnDisk  string // the path of a Local file that is a plain one, or ""
-	Start   []byte // the first bytes, if List has fetched them
+	// Start and End are the first and the last bytes, if List has fetched them.
+	Start, End []byte
 	// Read fills p from an offset. It fails if the bytes are not of the same content as earlier ones.
 	Read func(ctx context.Context, p []byte, offset int64) error
 	// Release frees what Read has on disk. Read still works afterwards.
@@ -69,9 +70,10 @@ func list(ctx context.Context, address Address, direct bool) (objects []Object, 
 		}
 		direct = true
 	}
-	s, err := StoreOf(address)
-	if err == nil {
-		objects, err = s.List(ctx, address, direct)
+	if early, ok := cacheOf(ctx).takeListing(address, direct || CredentialsOf(ctx) != nil); ok {
+		objects, err = early.objects, early.err
+	} else {
+		objects, err = listInStore(ctx, address, direct)
 	}
 	if err == nil && len(objects) == 0 {
 		err = fs.ErrNotExist
@@ -81,6 +83,14 @@ func list(ctx context.Context, address Address, direct bool) (objects []Object, 
 	}
 	useCache(ctx, objects)
 	return objects, nil
+}
+
+func listInStore(ctx context.Context, address Address, direct bool) ([]Object, error) {
+	s, err := StoreOf(address)
+	if err != nil {
+		return nil, err
+	}
+	return s.List(ctx, address, direct)
 }
 
 // useCache gives objects the cache of a statement.
@@ -93,7 +103,8 @@ func useCache(ctx context.Context, objects []Object) {
 		}
 		o.key = o.Address + "\n" + o.Version
 		c.put(o.key, 0, o.Start)
-		o.cache, o.Start = c, nil
+		c.put(o.key, o.Size-int64(len(o.End)), o.End)
+		o.cache, o.Start, o.End = c, nil, nil
 	}
 }
 
