@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"sync"
 
 	"github.com/eau2db/eau2/internal/system/tempfile"
 )
@@ -16,10 +15,10 @@ type uploadFile struct {
 	next   *tempfile.File    // the bytes that are not sent; nil after Close
 	whole  *io.SectionReader // is set by Close if there are no parts
 
-	isWhole   bool         // the server takes no parts
-	multipart Multipart    // nil before the first part
-	begin     func() error // begins it once
-	parts     int          // the number of those that are sent or in flight
+	isWhole   bool          // the server takes no parts
+	multipart Multipart     // nil before the first part
+	begun     chan struct{} // is closed when the request that begins it has ended
+	parts     int           // the number of those that are sent or in flight
 
 	isBegun, isCommitted bool
 }
@@ -56,7 +55,7 @@ func (f *uploadFile) nextPart() (err error) {
 		if f.multipart, err = store.Multipart(u.ctx, u.address.Join(f.name)); err != nil {
 			return err
 		}
-		f.begin = sync.OnceValue(f.beginMultipart)
+		f.begun = make(chan struct{})
 	}
 	switch {
 	case f.multipart == nil:
@@ -71,10 +70,21 @@ func (f *uploadFile) nextPart() (err error) {
 	return err
 }
 
-func (f *uploadFile) beginMultipart() error {
-	if err := context.Cause(f.upload.ctx); err != nil {
+// sendPart sends the part with a number. The first begins the upload, and the others wait for that.
+func (f *uploadFile) sendPart(number int, part *tempfile.File) error {
+	u := f.upload
+	if number == 1 {
+		_ = u.run(f.begin) // the context has the error
+		close(f.begun)
+	}
+	<-f.begun
+	if err := context.Cause(u.ctx); err != nil {
 		return err
 	}
+	return f.multipart.PutPart(u.ctx, number, contentOf(part))
+}
+
+func (f *uploadFile) begin() error {
 	ctx, stop := lingering(f.upload.ctx) // only the response tells what to abort
 	defer stop()
 	err := f.multipart.Begin(ctx)
@@ -94,12 +104,7 @@ func (f *uploadFile) send() error {
 	u.parts.Go(func() error {
 		defer func() { <-u.room }()
 		defer part.Close()
-		return u.run(func() error {
-			if err := f.begin(); err != nil {
-				return err
-			}
-			return f.multipart.PutPart(u.ctx, number, contentOf(part))
-		})
+		return u.run(func() error { return f.sendPart(number, part) })
 	})
 	return nil
 }
