@@ -131,7 +131,7 @@ func TestPartsGoUpTogetherAndAreRetried(t *testing.T) {
 			failed[name] = true
 			return map[string]int{"PUTpartNumber=2&uploadId=id": 503}[name], map[string]int{"POSTuploadId=id": 500}[name]
 		}
-		asker(t, q, "s3://data")("COPY ("+wideRows+") TO '@/a.csv'", "20000 rows")
+		asker(t, q, "s3://data")("COPY ("+wideRows+") TO '@/a.csv'", "20,000 rows")
 		s.expectCounts(map[string]int{`partNumber=[13]`: 2, `partNumber=2`: 2, `POST .*uploadId`: 2})
 		s.expectFiles(1)
 		if s.file("a.csv") != wideText() {
@@ -141,7 +141,7 @@ func TestPartsGoUpTogetherAndAreRetried(t *testing.T) {
 }
 
 // endless is a query that only an error ends.
-const endless = "SELECT i, REPEAT('x', 993) AS s FROM RANGE(1000000000000) r(i)"
+const endless = "SELECT i, REPEAT('x', 993) || i AS s FROM RANGE(1000000000000) r(i)"
 
 func TestPartsGoUpWhileTheQueryRunsAndItsEndRemovesThem(t *testing.T) {
 	e := OpenEngine(t, engine.Options{})
@@ -198,7 +198,7 @@ func TestPartitionsGoUpTogether(t *testing.T) {
 	s := serveMultipart(t)
 	s.expectTogether(map[string]int{`PUT .*csv$`: 64})
 	ask := asker(t, OpenEngine(t, engine.Options{Threads: 1}), "s3://data")
-	ask(manyPartitions+")", "9000 rows")
+	ask(manyPartitions+")", "9,000 rows")
 	s.expectFiles(71)
 	s.expectCounts(map[string]int{`partNumber`: 2})
 	ask("SELECT COUNT(*), SUM(LENGTH(s)) FROM '@/t' WHERE k = LEAST(i, 70)", "\n9000 | 8937000\n")
@@ -231,6 +231,6 @@ func testS3Uploads(t *testing.T, e *engine.Engine) {
 	ask("COPY ("+wideRows+") TO '@/a.csv'", "written")
 	ask("COPY (SELECT s, CASE i WHEN 60000 THEN ERROR('late') END FROM ("+endless+")) TO '@/a.csv'", "late")
 	ask("SELECT COUNT(DISTINCT i), SUM(LENGTH(s)) FROM '@/a.csv'", "\n20000 | 19860000\n")
-	ask(manyPartitions+")", "9000 rows")
+	ask(manyPartitions+")", "9,000 rows")
 	ask("SELECT COUNT(*), SUM(LENGTH(s)) FROM '@/t' WHERE k = LEAST(i, 70)", "\n9000 | 8937000\n")
 }
