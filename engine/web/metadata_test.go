@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"testing"
+	"time"
 
 	"github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
@@ -139,13 +140,18 @@ func TestATableDoesNotWaitForTheListingOfItsFiles(t *testing.T) {
 	s := serveBucket(t, "", deltaOfCommits(t, 1, 1, 0))
 	watch(t, s, func(w http.ResponseWriter, r *http.Request, key string) {
 		if r.FormValue("prefix") == "t/" {
-			<-r.Context().Done()
+			select {
+			case <-r.Context().Done():
+			case <-time.After(time.Minute):
+				t.Error("the statement waits for the listing")
+			}
 		} else {
 			s.serve(w, r, key)
 		}
 	})
-	t.Setenv("EAU2_HTTP_TIMEOUT", "30s")
-	asker(t, OpenEngine(t, engine.Options{}), "s3://data/t")("SELECT SUM(id) FROM '@/'", "\n12\n")
+	ask := asker(t, OpenEngine(t, engine.Options{}), "s3://data/t")
+	ask("SELECT SUM(id) FROM '@/'", "\n12\n")
+	ask("SELECT COUNT(*) FROM '@/' a, delta_scan('@') b", "\n64\n")
 }
 
 func TestPlainFilesAreListedWhileATableIsLookedFor(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/files/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -154,7 +155,7 @@ func (pl *planner) findFiles(ctx context.Context, q *syntax.Query) {
 		}
 		seen[file.Name] = true
 		allowed, address, err := pl.locate(ctx, sql.FileRef{Path: file.Name})
-		if err == nil && !objstore.IsConfined(allowed) {
+		if err == nil && !objstore.IsConfined(allowed) && !lakehouse.MayBeRemoteTable(address.Path()) {
 			addresses = append(addresses, address)
 		}
 	}

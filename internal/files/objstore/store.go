@@ -62,8 +62,9 @@ func StoreOf(address Address) (Store, error) {
 	return nil, fmt.Errorf("the kinds of addresses are %s, not %s", strings.Join(slices.Sorted(maps.Keys(Stores)), ", "), scheme)
 }
 
-// list returns the files of an address, with a cache that lasts until ctx ends.
-func list(ctx context.Context, address Address, direct bool) (objects []Object, err error) {
+// list returns the files of an address, with a cache that lasts until ctx ends. Its requests end
+// with asking, which is ctx or derived from it.
+func list(ctx, asking context.Context, address Address, direct bool) (objects []Object, err error) {
 	if guard, ok := ctx.Value(guardKey{}).(Guard); ok {
 		if objects, err = guard(address); objects != nil || err != nil {
 			return objects, err
@@ -73,7 +74,7 @@ func list(ctx context.Context, address Address, direct bool) (objects []Object, 
 	if early, ok := cacheOf(ctx).takeListing(address, direct || CredentialsOf(ctx) != nil); ok {
 		objects, err = early.objects, early.err
 	} else {
-		objects, err = listInStore(ctx, address, direct)
+		objects, err = listInStore(asking, address, direct)
 	}
 	if err == nil && len(objects) == 0 {
 		err = fs.ErrNotExist
@@ -130,10 +131,15 @@ var (
 // Find looks up the files of an address, and returns the path under which Found has them. ctx must
 // end. A local path is returned as it is.
 func Find(ctx context.Context, address Address) (path string, err error) {
+	return FindWhile(ctx, ctx, address)
+}
+
+// FindWhile is Find, but gives up when asking ends, which is derived from ctx.
+func FindWhile(ctx, asking context.Context, address Address) (path string, err error) {
 	if path = address.Path(); !Is(path) {
 		return path, nil
 	}
-	objects, err := list(ctx, address, false)
+	objects, err := list(ctx, asking, address, false)
 	if err != nil {
 		return "", err
 	}
@@ -224,7 +230,7 @@ func (o Object) Open() *io.SectionReader {
 
 // OpenDirect returns the content of one file until ctx ends, and follows no redirects.
 func OpenDirect(ctx context.Context, address Address) (*io.SectionReader, error) {
-	objects, err := list(ctx, address, true)
+	objects, err := list(ctx, ctx, address, true)
 	if err != nil {
 		return nil, err
 	}

@@ -54,22 +54,25 @@ func (all directories) get(ctx context.Context, dir string) *directory {
 // matter. If the address is that of a table, it gives up listing its files.
 func (all directories) find(ctx context.Context, address objstore.Address) error {
 	name := address.Path()
+	dirs := likelyDirs(name)
+	if len(dirs) == 0 {
+		_, missing := objstore.Find(ctx, address)
+		return missing
+	}
 	var g task.Group
-	listing := ctx
-	for _, dir := range likelyDirs(name) {
-		d, stop := &directory{}, context.CancelFunc(func() {})
-		if dir == strings.TrimSuffix(name, "/") {
-			listing, stop = context.WithCancel(ctx) // plain files need it until ctx ends
-		}
+	listing, stop := context.WithCancel(ctx)
+	defer stop()
+	for _, dir := range dirs {
+		d := &directory{}
 		all[dir] = d
 		g.Go(func() error {
-			if *d = formatOf(ctx, dir); d.format != nil {
+			if *d = formatOf(ctx, dir); d.format != nil && dir == strings.TrimSuffix(name, "/") {
 				stop()
 			}
 			return nil
 		})
 	}
-	_, missing := objstore.Find(listing, address)
+	_, missing := objstore.FindWhile(ctx, listing, address)
 	if err := g.Wait(); err != nil {
 		return err
 	}
@@ -77,15 +80,21 @@ func (all directories) find(ctx context.Context, address objstore.Address) error
 }
 
 // likelyDirs returns the directories that findAny will search, as far as an address in a bucket
-// tells: itself if it is not named like a file, or those above a pattern for Parquet files.
+// tells: itself, or those above a pattern for Parquet files.
 func likelyDirs(name string) []string {
-	isPattern := func(path string) bool { return strings.ContainsAny(path, fileset.Wildcards) }
-	switch format := fileformat.OfName(name); {
-	case !objstore.CanAssume(name):
-	case !isPattern(name) && format == nil:
+	switch {
+	case MayBeRemoteTable(name):
 		return []string{strings.TrimSuffix(name, "/")}
-	case isPattern(name) && format == fileformat.Parquet:
+	case isPattern(name) && objstore.CanAssume(name) && fileformat.OfName(name) == fileformat.Parquet:
 		return slices.DeleteFunc(parentDirs(name), isPattern)
 	}
 	return nil
 }
+
+// MayBeRemoteTable reports whether a path is in a bucket, and is named neither like a file nor like
+// a pattern. Listing it may then be in vain.
+func MayBeRemoteTable(path string) bool {
+	return objstore.Is(path) && objstore.CanAssume(path) && !isPattern(path) && fileformat.OfName(path) == nil
+}
+
+func isPattern(path string) bool { return strings.ContainsAny(path, fileset.Wildcards) }
