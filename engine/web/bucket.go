@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/minio/minio-go/v7"
@@ -41,7 +42,25 @@ func connect(ctx context.Context, address objstore.Address) (b *bucket, key stri
 	if b.settings, err = process.settings(ctx, vendedFor(ctx, address)); err != nil {
 		return nil, "", err
 	}
+	if region, ok := regions.Load(b.regionKey()); ok {
+		return b, key, b.useRegion(region.(string))
+	}
 	return b, key, b.useRegion(b.region)
+}
+
+// regions has the region of each bucket whose server had to tell it, by regionKey. Otherwise each
+// file would cost another round trip.
+var regions sync.Map
+
+func (b *bucket) regionKey() [3]string { return [3]string{b.endpoint.String(), b.name, b.region} }
+
+// rememberRegion takes note of the region with which a request has succeeded.
+func (b *bucket) rememberRegion(ctx context.Context, c *regional) {
+	if c.region != "" && c.region == b.region {
+		regions.Delete(b.regionKey()) // the bucket may have been made anew
+	} else if region, err := c.GetBucketLocation(ctx, b.name); err == nil { // the client has cached it
+		regions.Store(b.regionKey(), region)
+	}
 }
 
 func (b *bucket) useRegion(region string) error {
@@ -75,10 +94,14 @@ func (b *bucket) call(ctx context.Context, try func(context.Context, *minio.Core
 		e := minio.ToErrorResponse(err)
 		if wrong := e.StatusCode/100 == 3 || e.StatusCode == http.StatusBadRequest || e.StatusCode == http.StatusForbidden; wrong &&
 			e.Region != c.region && regionName().MatchString(e.Region) && b.useRegion(e.Region) == nil {
-			err = try(ctx, b.client.Load().Core)
+			c = b.client.Load()
+			err = try(ctx, c.Core)
 			e = minio.ToErrorResponse(err)
 		}
 		switch {
+		case err == nil:
+			b.rememberRegion(ctx, c)
+			return nil
 		case e.StatusCode == 0:
 			return err
 		case b.vended != "": // the server's text could repeat them

@@ -97,6 +97,7 @@ func TestManifestsComeTogetherWithOneRequestEach(t *testing.T) {
 		ask("SELECT SUM(id) FROM "+table, "\n420\n")
 		requests.expectCounts(map[string]int{
 			`GET .*/manifest`: 70, `GET .*json`: 1, `GET .*/list`: 1, `HEAD .*(manifest|json|text|parquet)`: 0,
+			`LIST t/metadata/$`: 1, `(GET|HEAD) .*hoodie`: 0,
 		})
 	}
 }
@@ -161,5 +162,13 @@ func TestPlainFilesAreListedWhileATableIsLookedFor(t *testing.T) {
 		requests.expectTogether(map[string]int{`LIST t/$`: 1, `LIST t/_delta_log`: 1})
 		ask("SELECT SUM(id) FROM '@"+address+"'", "\n12\n")
 		requests.expectCounts(map[string]int{`LIST t/_delta_log`: 1})
+	}
+}
+
+func TestTheRegionIsFoundOnce(t *testing.T) {
+	s := serveBucket(t, "", icebergOfManifests(t, 3, false))
+	asker(t, OpenEngine(t, engine.Options{}), "s3://data/t")("SELECT SUM(id) FROM iceberg_scan('@')", "\n18\n")
+	if n := s.moved.Load(); n > 1 {
+		t.Errorf("%d requests went to the wrong region", n)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -26,6 +27,7 @@ type store struct {
 	mu      sync.Mutex
 	files   map[string]string
 	gets    map[string]int
+	moved   atomic.Int64     // requests that were signed for another region
 	before  func()           // each GET of a file
 	handler http.HandlerFunc // replaces serve unless it is nil
 }
@@ -39,6 +41,7 @@ func serveBucket(t *testing.T, path string, files map[string]string) *store {
 		case !ok:
 			w.WriteHeader(http.StatusNotFound)
 		case !strings.Contains(r.Header.Get("Authorization"), "/eu-west-1/"):
+			s.moved.Add(1)
 			w.Header().Set("X-Amz-Bucket-Region", "eu-west-1")
 			w.WriteHeader(http.StatusMovedPermanently)
 		case !isSigned(r):
