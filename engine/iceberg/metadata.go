@@ -206,7 +206,7 @@ func highestFile(files []string) string {
 
 // readHint returns the content of version-hint.text, or "" if there is none.
 func readHint(finder *lakehouse.Finder, root string) (hint string, err error) {
-	files, err := finder.List(root+"/metadata", "[v]ersion-hint.text")
+	files, err := finder.List(root+"/metadata", "version-hint.text")
 	if err != nil || files == nil {
 		return "", err
 	}

@@ -72,6 +72,9 @@ var escape = strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`)
 // list is Finder.List before the format of a table is known.
 func list(ctx context.Context, dir, pattern string) (files []string, err error) {
 	if objstore.Is(dir) {
+		if last := len(pattern) - 1; !isPattern(pattern) { // a missing name would cost a second request
+			pattern = pattern[:last] + "[" + pattern[last:] + "]"
+		}
 		var found string
 		if found, err = objstore.Find(ctx, objstore.Parse(escape.Replace(dir)+"/"+pattern)); err == nil {
 			files = sor.Files(found)
