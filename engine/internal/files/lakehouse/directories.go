@@ -66,7 +66,8 @@ func (all directories) find(ctx context.Context, address objstore.Address) error
 		d := &directory{}
 		all[dir] = d
 		g.Go(func() error {
-			if *d = formatOf(ctx, dir); d.format != nil && dir == strings.TrimSuffix(name, "/") {
+			*d = formatOf(ctx, dir)
+			if d.format != nil && dir == strings.TrimSuffix(name, "/") {
 				stop()
 			}
 			return nil

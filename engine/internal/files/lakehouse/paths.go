@@ -72,7 +72,8 @@ var escape = strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`)
 // list is Finder.List before the format of a table is known.
 func list(ctx context.Context, dir, pattern string) (files []string, err error) {
 	if objstore.Is(dir) {
-		if last := len(pattern) - 1; !isPattern(pattern) { // a missing name would cost a second request
+		if !isPattern(pattern) { // a missing name would cost a second request
+			last := len(pattern) - 1
 			pattern = pattern[:last] + "[" + pattern[last:] + "]"
 		}
 		var found string
