@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"testing"
+	"time"
 
 	"github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
@@ -96,6 +97,7 @@ func TestManifestsComeTogetherWithOneRequestEach(t *testing.T) {
 		ask("SELECT SUM(id) FROM "+table, "\n420\n")
 		requests.expectCounts(map[string]int{
 			`GET .*/manifest`: 70, `GET .*json`: 1, `GET .*/list`: 1, `HEAD .*(manifest|json|text|parquet)`: 0,
+			`LIST t/metadata/$`: 1, `(GET|HEAD) .*hoodie`: 0,
 		})
 	}
 }
@@ -139,13 +141,18 @@ func TestATableDoesNotWaitForTheListingOfItsFiles(t *testing.T) {
 	s := serveBucket(t, "", deltaOfCommits(t, 1, 1, 0))
 	watch(t, s, func(w http.ResponseWriter, r *http.Request, key string) {
 		if r.FormValue("prefix") == "t/" {
-			<-r.Context().Done()
+			select {
+			case <-r.Context().Done():
+			case <-time.After(time.Minute):
+				t.Error("the statement waits for the listing")
+			}
 		} else {
 			s.serve(w, r, key)
 		}
 	})
-	t.Setenv("EAU2_HTTP_TIMEOUT", "30s")
-	asker(t, OpenEngine(t, engine.Options{}), "s3://data/t")("SELECT SUM(id) FROM '@/'", "\n12\n")
+	ask := asker(t, OpenEngine(t, engine.Options{}), "s3://data/t")
+	ask("SELECT SUM(id) FROM '@/'", "\n12\n")
+	ask("SELECT COUNT(*) FROM '@/' a, delta_scan('@') b", "\n64\n")
 }
 
 func TestPlainFilesAreListedWhileATableIsLookedFor(t *testing.T) {
@@ -155,5 +162,13 @@ func TestPlainFilesAreListedWhileATableIsLookedFor(t *testing.T) {
 		requests.expectTogether(map[string]int{`LIST t/$`: 1, `LIST t/_delta_log`: 1})
 		ask("SELECT SUM(id) FROM '@"+address+"'", "\n12\n")
 		requests.expectCounts(map[string]int{`LIST t/_delta_log`: 1})
+	}
+}
+
+func TestTheRegionIsFoundOnce(t *testing.T) {
+	s := serveBucket(t, "", icebergOfManifests(t, 3, false))
+	asker(t, OpenEngine(t, engine.Options{}), "s3://data/t")("SELECT SUM(id) FROM iceberg_scan('@')", "\n18\n")
+	if n := s.moved.Load(); n > 1 {
+		t.Errorf("%d requests went to the wrong region", n)
 	}
 }

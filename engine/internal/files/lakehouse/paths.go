@@ -72,6 +72,10 @@ var escape = strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`)
 // list is Finder.List before the format of a table is known.
 func list(ctx context.Context, dir, pattern string) (files []string, err error) {
 	if objstore.Is(dir) {
+		if !isPattern(pattern) { // a missing name would cost a second request
+			last := len(pattern) - 1
+			pattern = pattern[:last] + "[" + pattern[last:] + "]"
+		}
 		var found string
 		if found, err = objstore.Find(ctx, objstore.Parse(escape.Replace(dir)+"/"+pattern)); err == nil {
 			files = sor.Files(found)
