@@ -53,6 +53,22 @@ func TestAllNodesReadABucket(t *testing.T) {
 	ask("FROM read_csv('@/closed.csv', from_node=true)", "not below a folder")
 }
 
+func TestNodesFetchEachRowGroupOnce(t *testing.T) {
+	s := serve(t)
+	ask := asker(t, sharingNodes(t, s.url, func(string, []byte) {}), s.url)
+	ask("COPY (SELECT i * 2654435761 % 1000000007 AS k FROM RANGE(1600000) i) TO '@/a.parquet' (ROW_GROUP_SIZE 400000)", "written")
+	head, err := http.Head(s.url + "/a.parquet")
+	if err != nil {
+		t.Fatal(err)
+	}
+	head.Body.Close()
+	s.sent.Store(0)
+	ask("EXPLAIN ANALYZE SELECT SUM(k) FROM read_parquet('@/a.parquet', from_node=true)", "of 3 nodes")
+	if s.sent.Load() > head.ContentLength*6/5 {
+		t.Errorf("%d bytes for %d", s.sent.Load(), head.ContentLength)
+	}
+}
+
 func TestNodesShareNoSecretsAndNoOtherVersion(t *testing.T) {
 	s := serve(t)
 	var change atomic.Bool

@@ -293,7 +293,41 @@ func (t *sharedColumns) sampleDistinct(col int) (values, rows int) {
 }
 
 func (t *sharedColumns) Assign(chunks []int, nodes []cluster.Member) []int {
-	return assign(t.Name(), chunks, t.ChunkRows, nodes)
+	if !t.IsRemote() {
+		return assign(t.Name(), chunks, t.ChunkRows, nodes)
+	}
+	return assignTogether(t.Name(), chunks, t.ChunkRows, t.shareBytes, nodes)
+}
+
+// shareBytes reports whether two chunks are of one row group or record. Each node with one of them
+// would fetch that from its beginning.
+func (t *sharedColumns) shareBytes(a, b int) bool {
+	ofA, ofB := t.AppendRanges(nil, a, 0, 0), t.AppendRanges(nil, b, 0, 0)
+	if len(ofA) == 0 || len(ofB) == 0 {
+		return false
+	}
+	lastA, lastB := ofA[len(ofA)-1], ofB[len(ofB)-1]
+	return lastA.File == lastB.File && lastA.At == lastB.At
+}
+
+// assignTogether is assign, but gives neighbours that belong together to one node, unless that
+// would leave a node idle.
+func assignTogether(
+	file string, chunks []int, weight func(chunk int) int, together func(a, b int) bool, nodes []cluster.Member,
+) []int {
+	var firsts, groupOf []int
+	weights := map[int]int{} // of each group, by its first chunk
+	for i, c := range chunks {
+		if i == 0 || !together(chunks[i-1], c) {
+			firsts = append(firsts, c)
+		}
+		groupOf = append(groupOf, len(firsts)-1)
+		weights[firsts[len(firsts)-1]] += weight(c)
+	}
+	if len(firsts) < len(nodes) {
+		return assign(file, chunks, weight, nodes)
+	}
+	return pick(assign(file, firsts, func(first int) int { return weights[first] }, nodes), groupOf)
 }
 
 // assign returns for each of the chunks of a file the index of the node that should read it. That
