@@ -220,6 +220,24 @@ func TestPartitionsThatFailLeaveNoFiles(t *testing.T) {
 	s.expectCounts(map[string]int{`DELETE .*csv$`: removed})
 }
 
+func TestPartitionsThatFailKeepFilesThatMayHaveReplacedOthers(t *testing.T) {
+	for _, name := range []string{"data_", "_hidden"} {
+		s := serveMultipart(t)
+		s.files["t/k=0/"+name+"0.csv"] = "i\n7\n"
+		s.fail = func(_ *http.Request, key string) (before, after int) {
+			isListing := key == ""
+			if isListing && name == "data_" || strings.HasPrefix(key, "t/k=1/") {
+				return http.StatusForbidden, 0
+			}
+			return 0, 0
+		}
+		asker(t, OpenEngine(t, engine.Options{}), "s3://data")("COPY (SELECT i, i AS k FROM RANGE(2) r(i)) "+
+			"TO '@/t' (FORMAT csv, PARTITION_BY (k), FILENAME_PATTERN '"+name+"{i}')", "AWS_PROFILE")
+		s.expectCounts(map[string]int{`PUT .*0.csv$`: 2})
+		s.expectFiles(1)
+	}
+}
+
 func TestALargeFileGoesToAWebServerInOnePiece(t *testing.T) {
 	ask := asker(t, OpenEngine(t, engine.Options{}), serve(t).url)
 	ask("COPY ("+wideRows+") TO '@/a.csv'", "written")

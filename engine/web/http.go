@@ -103,10 +103,11 @@ func get(ctx context.Context, client *http.Client, address objstore.Address, s s
 }
 
 // HasFiles reports whether the server has something at the URL of the directory, such as an index.
-func (site) HasFiles(ctx context.Context, folder objstore.Address) bool {
-	return retry(ctx, func() error {
+func (site) HasFiles(ctx context.Context, folder objstore.Address) (bool, error) {
+	err := retry(ctx, func() error {
 		return get(ctx, followingClient, folder.Join("/"), span{}, func(http.Header, io.Reader) error { return nil })
-	}) == nil
+	})
+	return err == nil, err
 }
 
 // Put follows no redirects, which could turn the PUT into a GET.

@@ -187,17 +187,17 @@ func (b *bucket) file(ctx context.Context, key string, size int64, etag string) 
 }
 
 // HasFiles ignores markers such as _SUCCESS.
-func (buckets) HasFiles(ctx context.Context, folder objstore.Address) bool {
+func (buckets) HasFiles(ctx context.Context, folder objstore.Address) (bool, error) {
 	b, prefix, err := connect(ctx, folder.Join("/"))
 	if err != nil {
-		return false
+		return false, err
 	}
-	for info := range b.entries(ctx, prefix, "") { // an error has no key
-		if _, name := path.Split(info.Key); name != "" && name[0] != '.' && name[0] != '_' {
-			return true
+	for info, err := range b.entries(ctx, prefix, "") {
+		if err != nil || !objstore.IsMarker(info.Key) {
+			return err == nil, err
 		}
 	}
-	return false
+	return false, nil
 }
 
 func (buckets) Put(ctx context.Context, address objstore.Address, content *io.SectionReader) error {

@@ -183,11 +183,10 @@ func (e *exporter) upload(ctx context.Context) error {
 		return err
 	}
 	defer u.Close()
-	u.RemovesFiles = st.IsDirectory && st.Existing != syntax.KeepExisting // they replace none
 	switch {
 	case !st.IsDirectory:
 		err = e.uploadFile(u)
-	case !u.RemovesFiles || !u.HasFiles():
+	case st.Existing == syntax.KeepExisting || !u.HasFiles():
 		err = (&partitions{exporter: e, create: u.Create}).write()
 	case st.Existing == syntax.RemoveExisting:
 		err = errors.New("OVERWRITE cannot remove the files at a URL: use OVERWRITE_OR_IGNORE")

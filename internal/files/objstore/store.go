@@ -19,7 +19,7 @@ type Store interface {
 	// requests follow no redirects.
 	List(ctx context.Context, address Address, direct bool) ([]Object, error)
 	// HasFiles reports whether there are files of any kind below a directory.
-	HasFiles(ctx context.Context, folder Address) bool
+	HasFiles(ctx context.Context, folder Address) (bool, error)
 	// Put replaces a file atomically.
 	Put(ctx context.Context, address Address, content *io.SectionReader) error
 }

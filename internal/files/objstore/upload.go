@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -58,9 +59,6 @@ func partBytes(number int) int64 {
 // take no memory, and a request can be retried. Any number of goroutines may use an Upload, each
 // with its own files. Close it after use.
 type Upload struct {
-	// RemovesFiles makes a Commit that fails remove the files that it has sent, if the Store can.
-	RemovesFiles bool
-
 	store   Store
 	address Address
 	space   *tempfile.Space
@@ -68,6 +66,8 @@ type Upload struct {
 	cancel  context.CancelCauseFunc
 	parts   task.Group
 	room    chan struct{} // has an element for each part in flight
+
+	wasEmpty bool // HasFiles has seen that there are none
 
 	mu    sync.Mutex
 	files []*uploadFile
@@ -88,8 +88,19 @@ func NewUpload(ctx context.Context, address Address) (*Upload, error) {
 	return u, nil
 }
 
-// HasFiles is Store.HasFiles for the address of u.
-func (u *Upload) HasFiles() bool { return u.store.HasFiles(u.ctx, u.address) }
+// HasFiles is Store.HasFiles for the address of u, and false after an error. If it finds none, new
+// files replace none, so a Commit that fails removes those that it has sent, if the Store can.
+func (u *Upload) HasFiles() bool {
+	has, err := u.store.HasFiles(u.ctx, u.address)
+	u.wasEmpty = !has && err == nil
+	return has
+}
+
+// IsMarker reports whether a key is that of a folder, or of a file such as _SUCCESS.
+func IsMarker(key string) bool {
+	_, name := path.Split(key)
+	return name == "" || name[0] == '.' || name[0] == '_'
+}
 
 // Create begins the file whose address is that of u followed by a name, which may be empty. It
 // returns fs.ErrExist if u has that file. The file must be closed before Commit.
@@ -144,7 +155,7 @@ func (u *Upload) Commit() error {
 	}
 	folders, canRemove := u.store.(FolderStore)
 	ctx := u.ctx
-	if canRemove = canRemove && u.RemovesFiles; canRemove {
+	if canRemove = canRemove && u.wasEmpty; canRemove {
 		var stop func()
 		ctx, stop = lingering(ctx) // only the responses tell what to remove
 		defer stop()
@@ -154,8 +165,8 @@ func (u *Upload) Commit() error {
 	if len(committed) == len(u.files) {
 		return nil
 	}
-	if canRemove {
-		u.remove(folders, committed)
+	if canRemove { // HasFiles has ignored markers
+		u.remove(folders, slices.DeleteFunc(committed, func(f *uploadFile) bool { return IsMarker(f.name) }))
 	}
 	return context.Cause(u.ctx)
 }
