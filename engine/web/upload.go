@@ -9,7 +9,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/url"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -43,6 +45,14 @@ func (b *bucket) put(ctx context.Context, key string, content *io.SectionReader)
 
 // takesParts is false for Google's server, to which the library never sends parts either.
 func (b *bucket) takesParts() bool { return !s3utils.IsGoogleEndpoint(*b.client.Load().EndpointURL()) }
+
+// takesAnyParts reports whether a server takes the parts of an objstore.Upload, of which there may
+// be 10,000 that grow. Cloudflare R2 wants all but the last to have one size, and Scaleway takes
+// only 1,000. They get the larger and equal parts of put, once the size of the file is known.
+func takesAnyParts(endpoint *url.URL) bool {
+	host := strings.TrimSuffix(strings.ToLower(endpoint.Hostname()), ".")
+	return !strings.HasSuffix(host, ".r2.cloudflarestorage.com") && !strings.HasSuffix(host, ".scw.cloud")
+}
 
 func isUnknownUpload(err error) bool {
 	e, ok := errors.AsType[*statusError](err)
@@ -104,7 +114,7 @@ type multipart struct {
 // Multipart implements objstore.MultipartStore.
 func (buckets) Multipart(ctx context.Context, address objstore.Address) (objstore.Multipart, error) {
 	b, key, err := connect(ctx, address)
-	if err != nil || !b.takesParts() {
+	if err != nil || !b.takesParts() || !takesAnyParts(b.endpoint) {
 		return nil, err
 	}
 	return &multipart{bucket: b, key: key}, nil

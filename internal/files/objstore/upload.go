@@ -19,7 +19,7 @@ import (
 
 // MultipartStore is a Store that takes a file in parts, before its size is known.
 type MultipartStore interface {
-	// Multipart sends no request. It returns nil if the server of the address takes no parts.
+	// Multipart sends no request. It returns nil if the server needs the size of the file first.
 	Multipart(ctx context.Context, address Address) (Multipart, error)
 }
 
