@@ -26,7 +26,9 @@ const (
 // is at least one. isWanted reports whether the file at a place in the group may be loaded.
 func (l *fileLoad) groupLength(indexes []int, isWanted func(at int, f input.Listed) bool) int {
 	o, first := &l.st.Options, l.files[indexes[0]]
-	if o.SQL.Rejects.Store || l.st.ByName != nil && o.FileColumn != "" {
+	if o.SQL.Rejects.Store || l.planner.hasSequence {
+		return 1
+	} else if l.st.ByName != nil && o.FileColumn != "" {
 		return 1
 	}
 	ids := map[string]bool{} // several links may lead to one file
@@ -85,6 +87,8 @@ func (l *fileLoad) readGroup(tx *cluster.Tx, name string, files []input.Listed) 
 	subset, err := l.bindColumns(tx, name, &st, &in)
 	if err != nil {
 		return nil, err
+	} else if l.planner.hasSequence { // a rollback would not give back the values of a default
+		return nil, readoptions.ErrNotAlike
 	}
 	var order fileOrder
 	var rows []int64

@@ -43,6 +43,7 @@ type planner struct {
 	// These fields record what the binder has asked for.
 	asked       []askedTable
 	uncacheable bool                    // the plan also depends on files, steps or missing tables
+	hasSequence bool                    // the statement uses one
 	point       *timetravel.Point       // the last AT (…) after a table of the engine, or nil
 	catalog     *pgcatalog.Catalog      // nil until the statement uses it
 	calls       map[string]column.Value // see FirstValue

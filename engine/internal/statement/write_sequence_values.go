@@ -91,7 +91,7 @@ func (c *Core) closeSequences() {
 func (pl *planner) Sequence(
 	ctx context.Context, reader access.Reader, written string, anyOf access.Privilege,
 ) (sql.Sequence, error) {
-	pl.uncacheable = true
+	pl.uncacheable, pl.hasSequence = true, true
 	now := pl.tables.snapshot()
 	name, err := pl.session.resolve(now, names.Sequence.Of(written))
 	if err != nil {

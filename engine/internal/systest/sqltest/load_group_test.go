@@ -104,3 +104,14 @@ func TestSmallFilesShareTheCostOfALoad(t *testing.T) {
 			SELECT rows FROM loaded_files('t') ORDER BY file => 1; 2; 3; 4; 5; 6; 7; 8; 9; 10`)
 	}
 }
+
+func TestSmallFilesLeaveNoGapInASequence(t *testing.T) {
+	for _, into := range []string{"t (n) WITH (append, once)", "t WITH (append, once, by_name)"} {
+		in, e := newInbox(t), OpenEngine(t, Options{})
+		in.put("a.csv", "n\n1\n")
+		in.put("b.csv", "n\n2\nword\n") // its warning would undo a group
+		RunAll(t, e, "CREATE SEQUENCE s", "CREATE TABLE t (id INT DEFAULT NEXTVAL('s'), n INT)",
+			"LOAD '"+in.dir+"/*.csv' INTO "+into)
+		in.expect(e, "SELECT id FROM t ORDER BY id => 1; 2; 3")
+	}
+}
