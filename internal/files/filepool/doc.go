@@ -3,7 +3,8 @@
 // All Files of the process share a quarter of its descriptors. As long as these suffice, a File
 // keeps its own, and so can be read even if it is deleted or replaced. Otherwise the least recently
 // used descriptor is closed, and its file is opened again by its path when it is read. From then on
-// each read fails with objstore.ErrChanged if the file is no longer as it was first seen.
+// each read fails with objstore.ErrChanged if the file is no longer as it was first seen, unless
+// it has only grown.
 //
 // A Set that is too large for the pool gives up its descriptors first, so it takes none from
 // smaller ones. Its files are checked from the start.

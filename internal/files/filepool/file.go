@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"syscall"
 
+	"github.com/zeebo/xxh3"
+
 	"github.com/eau2db/eau2/internal/files/fileset"
 	"github.com/eau2db/eau2/internal/files/objstore"
 )
@@ -20,6 +22,7 @@ type File struct {
 	set   *Set
 	name  string
 	first state
+	end   uint64 // the hash of the last bytes that it had then
 
 	// The mu of the pool guards these.
 	open      *os.File      // nil if the pool has closed it
@@ -155,10 +158,24 @@ func (f *File) path() string {
 
 func (f *File) check(open *os.File) error {
 	now, err := stateOf(open)
-	if err == nil && now != f.first {
+	if err == nil && now != f.first && !f.hasOnlyGrown(open, now) {
 		return fileset.Wrap("read", f.name, objstore.ErrChanged)
 	}
 	return err
+}
+
+// hasOnlyGrown reports whether bytes were appended to the file, as to a log. Readers do not get them.
+func (f *File) hasOnlyGrown(open *os.File, now state) bool {
+	isSame := now.device == f.first.device && now.inode == f.first.inode
+	return isSame && now.size > f.first.size && hashOfEnd(open, f.first.size) == f.end
+}
+
+// hashOfEnd returns that of the last of the first size bytes of a file.
+func hashOfEnd(open *os.File, size int64) uint64 {
+	var buffer [512]byte
+	end := buffer[:min(size, int64(len(buffer)))]
+	n, _ := open.ReadAt(end, size-int64(len(end))) // a read reports the error
+	return xxh3.Hash(end[:n])
 }
 
 // Close closes the file, once the reads that have begun have ended.

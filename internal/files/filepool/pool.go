@@ -112,6 +112,7 @@ func (s *Set) Add(open *os.File) (*File, error) {
 		return nil, err
 	}
 	f := &File{set: s, name: open.Name(), first: first, open: open, isChecked: s.isLarge}
+	f.end = hashOfEnd(open, first.size)
 	s.pool.mu.Lock()
 	defer s.pool.mu.Unlock()
 	s.pool.reserve()

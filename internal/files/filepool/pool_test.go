@@ -57,6 +57,7 @@ func overwrite(path string) error {
 var changes = map[string]func(path string) error{
 	"deleted":     os.Remove,
 	"overwritten": overwrite,
+	"longer":      func(path string) error { return os.WriteFile(path, []byte(strings.ToUpper(path)+"more"), 0o600) },
 	"shortened":   func(path string) error { return os.Truncate(path, 1) },
 	"replaced":    func(path string) error { return errors.Join(overwrite(path+"~"), os.Rename(path+"~", path)) },
 	"a pipe":      func(path string) error { return errors.Join(os.Remove(path), syscall.Mkfifo(path, 0o600)) },
@@ -86,6 +87,19 @@ func TestAChangeOfOneOfManyFilesIsAnError(t *testing.T) {
 		}
 		if err := read(large[1]); err != nil || large[1].IsUnreadable() {
 			t.Errorf("%s: another file fails: %v", name, err)
+		}
+	}
+}
+
+func TestOneOfManyFilesMayGrow(t *testing.T) {
+	for _, f := range newFiles(t, newPool(), 2*limit) {
+		log, err := os.OpenFile(f.Name(), os.O_APPEND|os.O_WRONLY, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = log.WriteString("one more line")
+		if err := errors.Join(err, log.Close(), read(f)); err != nil {
+			t.Error(err)
 		}
 	}
 }
