@@ -108,10 +108,26 @@ func mayChangeRows(n plan.Node) bool {
 		}
 	case *plan.Limit:
 		return !hasOneOrder(n.Input)
+	case *plan.Sort:
+		if !onlyOrders(n) && hasOrderOfJoin(n.Input) { // it decides which of the ties are kept
+			return true
+		}
 	case *plan.Window:
 		return !hasOneOrder(n.Input) || slices.ContainsFunc(plan.Exprs(n), plan.Volatile)
 	}
 	return nondeterministic(n) || slices.ContainsFunc(plan.Exprs(n), plan.Volatile)
+}
+
+// hasOrderOfJoin reports whether the order of the rows of n depends on the build side of a join,
+// and so on the columns that are read. Groups that tie in a sort come in the order of their keys.
+func hasOrderOfJoin(n plan.Node) bool {
+	switch n := n.(type) {
+	case *plan.Aggregate:
+		return false
+	case *plan.Join:
+		return !n.KeepsNearest() || hasOrderOfJoin(n.Left)
+	}
+	return slices.ContainsFunc(n.Inputs(), hasOrderOfJoin)
 }
 
 // hasOneOrder reports whether the rows of n come in the same order, whatever rules do with n.

@@ -169,6 +169,21 @@ func TestABadValueCountsForTheRowsThatItMayChange(t *testing.T) {
 	}
 }
 
+// The rows that tie come in the order of the probe side, and the columns that are read decide which
+// side that is. So a second run for fewer columns may get other rows.
+func TestTheTopRowsOfAJoinWithTiesAreNotComputedTwice(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e,
+		"CREATE TABLE c AS SELECT i AS id, i // 20 AS g, IF(i = 19, 'bad', i::TEXT) s FROM range(40) r(i)",
+		"CREATE TABLE a AS SELECT 39 - i AS id, i w, i x, i y, i z FROM range(40) r(i)",
+		"CREATE TABLE b AS SELECT i AS id FROM range(40) r(i)",
+		"CREATE VIEW sorted AS FROM a JOIN c USING (id) ORDER BY g")
+	Expect(t, e, `
+		SELECT count(v), sum(w + x + y + z) FROM (SELECT *, s::INT v FROM (FROM sorted LIMIT 2)) t JOIN b ON t.id * 2 = b.id * 2 => error: 'bad'
+		SELECT count(DISTINCT b.id), max(w + x + y + z) > 0 FROM b LEFT JOIN (FROM sorted LIMIT 30) t ON t.id = b.id OR t.id = b.id + 100 => 40 true`)
+}
+
 // The row with the bad value has no key. If it passed the filter, NOT IN would be true for no row.
 func TestABadRowWithoutAKeyCountsForNotIn(t *testing.T) {
 	t.Parallel()
