@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 	"strings"
+
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 // BaseID returns the id of the table, which is the same in all its versions. A table that replaces
@@ -31,7 +33,7 @@ func (m Snapshot) ListOnly(keep func(name string) bool) []Listed {
 			all = append(all, m.Lookup(name))
 		}
 	}
-	slices.SortFunc(all, func(a, b Listed) int { return strings.Compare(a.Name, b.Name) })
+	sorting.Sort(all, func(a, b Listed) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }
 

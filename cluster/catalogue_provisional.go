@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
 
@@ -38,7 +39,7 @@ func (c *catalogue) resolveProvisional() {
 	if entries == nil {
 		return
 	}
-	slices.SortFunc(entries, compareAge)
+	sorting.Sort(entries, compareAge)
 	ending := map[string]bool{}
 	for i, e := range entries {
 		p := provisionalChange{entry: e}

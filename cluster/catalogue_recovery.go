@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
@@ -59,7 +60,7 @@ func (c *catalogue) lateSegments(of string) (late []Entry) {
 			late = append(late, e)
 		}
 	}
-	slices.SortFunc(late, compareAge)
+	sorting.Sort(late, compareAge)
 	return late
 }
 

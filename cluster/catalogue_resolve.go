@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/immutable"
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 // resolve gives every live table its segments and a name of its own. The result depends only on
@@ -104,7 +105,7 @@ func (c *catalogue) setSegments(table string, visible []stampedID) {
 		c.watermarks.Delete(table)
 		return
 	}
-	slices.SortFunc(visible, func(a, b stampedID) int {
+	sorting.Sort(visible, func(a, b stampedID) int {
 		if order := a.made.Compare(b.made); order != 0 {
 			return order
 		}
@@ -147,7 +148,7 @@ func (c *catalogue) resolveNames(tables map[string]bool) {
 		setOrDelete(&c.ids, name, winner.ID)
 		setMember(c.contested, name, len(c.claims[name]) > 1)
 	}
-	slices.SortFunc(losers, compareAge)
+	sorting.Sort(losers, compareAge)
 	c.renamed = make(map[string]string, len(losers))
 	for _, e := range losers {
 		name := e.Name + "@" + cmp.Or(e.Maker, e.Home)

@@ -3,7 +3,8 @@ package cluster
 import (
 	"cmp"
 	"math"
-	"slices"
+
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 // livePiece is a table as it was made, a segment, or a piece of the log. These are what nodes
@@ -38,7 +39,7 @@ func (n *Node) livePieces() (all []livePiece) {
 			}
 		}
 	}
-	slices.SortFunc(all, func(a, b livePiece) int { return cmp.Compare(a.ID, b.ID) })
+	sorting.Sort(all, func(a, b livePiece) int { return cmp.Compare(a.ID, b.ID) })
 	return all
 }
 

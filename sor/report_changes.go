@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/internal/types/times"
 )
@@ -147,7 +148,7 @@ func (rd *reader) locateFindings(ctx context.Context) error {
 		return p
 	})
 	byOffset := func(a, b readoptions.Place) int { return cmp.Compare(a.Offset, b.Offset) }
-	slices.SortFunc(before, byOffset)
+	sorting.Sort(before, byOffset)
 	rows := make([]Problem, len(before))
 	for i, p := range before {
 		rows[i] = Problem{Line: p.Line, Offset: p.Offset}

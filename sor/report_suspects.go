@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 // Suspect stands for the rows of a CSV that were kept, although they seem damaged in the same way.
@@ -43,7 +44,7 @@ func (r *Report) addSuspects(more []Suspect, lines int64) {
 			r.Suspects = append(r.Suspects, s)
 		}
 	}
-	slices.SortStableFunc(r.Suspects, func(a, b Suspect) int { return int(a.First.Line - b.First.Line) })
+	sorting.Stable(r.Suspects, func(a, b Suspect) int { return int(a.First.Line - b.First.Line) })
 }
 
 // countSuspects adds rows to the one of all that has a reason. It returns false if there is none.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 // Warnings returns a few sentences that say what was lost and which option would have kept it. It
@@ -169,7 +170,7 @@ func (w *warningList) addChanges() {
 		positions[f.Name] = i
 	}
 	changes := slices.Clone(w.SQL.Changes) // their order depends on where the parts begin
-	slices.SortFunc(changes, func(a, b readoptions.Change) int {
+	sorting.Sort(changes, func(a, b readoptions.Change) int {
 		return cmp.Or(positions[a.Column]-positions[b.Column], cmp.Compare(a.Column, b.Column))
 	})
 	byEffect := map[string][]readoptions.Change{}

@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"io"
 	"net/url"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -19,6 +18,7 @@ import (
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 
 	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -153,7 +153,7 @@ func (m *multipart) Complete(ctx context.Context) error {
 }
 
 func (m *multipart) complete(ctx context.Context) error {
-	slices.SortFunc(m.parts, func(a, b minio.CompletePart) int { return a.PartNumber - b.PartNumber })
+	sorting.Sort(m.parts, func(a, b minio.CompletePart) int { return a.PartNumber - b.PartNumber })
 	return m.call(ctx, func(ctx context.Context, c *minio.Core) error {
 		_, err := c.CompleteMultipartUpload(ctx, m.name, m.key, m.id, m.parts, minio.PutObjectOptions{})
 		return err

@@ -3,11 +3,11 @@ package format
 import (
 	"cmp"
 	"encoding/binary"
-	"slices"
 
 	flatbuffers "github.com/google/flatbuffers/go"
 
 	"github.com/eau2db/eau2/internal/files/prefetch"
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 func (t *multiFile) AppendRanges(dst []prefetch.Range, chunk, col, rows int) []prefetch.Range {
@@ -70,6 +70,6 @@ func (r *arrowReader) remoteHeaders() (headers []prefetch.Range) {
 		}
 		return nil
 	})
-	slices.SortFunc(headers, func(a, b prefetch.Range) int { return cmp.Compare(a.At, b.At) })
+	sorting.Sort(headers, func(a, b prefetch.Range) int { return cmp.Compare(a.At, b.At) })
 	return headers
 }
