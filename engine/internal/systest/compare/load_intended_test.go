@@ -36,6 +36,12 @@ var intentions = []intention{
 		isTiny := l.text == "3e-412" || l.text == "1e-60" && l.typ == "FLOAT"
 		return isTiny && (c.addsWarning("read as 0") || c.addsWarning("stores 0") || c.addsWarning("rounded"))
 	}},
+	{"A quoted number of SoR that is out of range", func(l *load, c change) bool {
+		isKept := c.of == ofValues && c.before == "102, NULL" && strings.HasPrefix(c.now, "102, "+l.text+",")
+		isLenientInteger := !l.isStrict && strings.Contains(l.typ, "INT")
+		isQuotedSoR := l.format == "sor" && l.files[0].quotesAll
+		return isQuotedSoR && isLenientInteger && (isKept || c.dropsWarning("not "+l.typ))
+	}},
 	{"stores what COPY stores, and has its warnings", func(_ *load, c change) bool { return c.isLikeCopy }},
 	{"names a bad value once", func(l *load, c change) bool {
 		return l.way == byInsert && l.option != "" && c.dropsWarning("the first bad value is in")
