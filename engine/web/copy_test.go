@@ -224,6 +224,7 @@ func TestPartitionsThatFailKeepFilesThatMayHaveReplacedOthers(t *testing.T) {
 	for _, name := range []string{"data_", "_hidden"} {
 		s := serveMultipart(t)
 		s.files["t/k=0/"+name+"0.csv"] = "i\n7\n"
+		s.expectTogether(map[string]int{`PUT .*0.csv$`: 2}) // else the refusal may keep the other from being sent
 		s.fail = func(_ *http.Request, key string) (before, after int) {
 			isListing := key == ""
 			if isListing && name == "data_" || strings.HasPrefix(key, "t/k=1/") {
