@@ -70,6 +70,7 @@ func TestARequestThatIsTriedAgainGoesFirst(t *testing.T) {
 		to := server{t.Name(), "bucket"}
 		defer delete(throttles.byServer, to)
 		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
 		var all sync.WaitGroup
 		var sent atomic.Int64
 		try := func() error {
