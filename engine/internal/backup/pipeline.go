@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -63,6 +64,7 @@ func (p *pipeline) add(bytes int64, encode func() ([]byte, error), store func(co
 	if err != nil {
 		return err
 	}
+	exec.AwaitCollector() // each array leaves several times its size as garbage
 	p.encoders <- struct{}{}
 	p.encoding.Add(1)
 	turn, admitted := p.admitted, make(chan struct{})

@@ -100,7 +100,7 @@ func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int, 
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	awaitCollector()
+	AwaitCollector()
 	stop := ctx.Err
 	own, _ := src.(numbered)
 	keep := own != nil && own.numbered()
@@ -118,7 +118,7 @@ func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int, 
 			return err
 		}
 		if b.Len() < vector.Size && !isBurst { // its rows may be wide
-			awaitCollector()
+			AwaitCollector()
 		}
 		b.Stop, b.Losses, b.Admit = stop, lost, admit
 		if !keep {

@@ -21,7 +21,7 @@ const (
 	uselessPause = 10
 )
 
-// heapGuard is the state of awaitCollector.
+// heapGuard is the state of AwaitCollector.
 var heapGuard = struct {
 	isNeeded bool // few threads take turns with the collector anyway
 	began    time.Time
@@ -29,9 +29,9 @@ var heapGuard = struct {
 	checking sync.Mutex
 }{isNeeded: runtime.GOMAXPROCS(0) > fewWorkers, began: time.Now()}
 
-// awaitCollector returns after a garbage collection if the heap is about to exceed the limit of
+// AwaitCollector returns after a garbage collection if the heap is about to exceed the limit of
 // debug.SetMemoryLimit, and otherwise at once.
-func awaitCollector() {
+func AwaitCollector() {
 	g := &heapGuard
 	isDue := func() bool { return int64(time.Since(g.began)) >= g.next.Load() }
 	if !g.isNeeded || !isDue() {
