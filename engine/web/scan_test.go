@@ -17,7 +17,7 @@ import (
 )
 
 // trips is a server of a directory that counts. With a quorum, it answers the requests for data only
-// once so many of them have been in flight together.
+// once that number has been in flight together.
 type trips struct {
 	url             string
 	requests, bytes atomic.Int64

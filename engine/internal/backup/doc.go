@@ -23,7 +23,7 @@
 // at once. Other files are ignored.
 //
 // Each backup has its own TIME: else equal ones would have one name, and Prune would take the
-// marker of one for that of the other. A Writer writes its marker, and begins again with a later
+// marker of one for that of the other. A Writer writes its marker, and restarts with a later
 // time if it then finds another marker or an index with the same.
 //
 // # Requests

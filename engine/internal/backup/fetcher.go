@@ -31,7 +31,7 @@ func (f *fetcher) Close() {
 }
 
 // placeSource is the source for a backup in a place. It reads ahead, also into later tables, and
-// begins again if it is asked for another chunk than the next.
+// restarts if it is asked for another chunk than the next.
 type placeSource struct {
 	place *Place
 	index *Index // that of the Reader

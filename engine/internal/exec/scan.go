@@ -123,7 +123,7 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 		}
 	}
 	src.mayStop = mayStop(s) || src.pruner != nil
-	src.prefetcher = newPrefetcher(q.ctx, src, src.mayStop)
+	src.prefetcher = newPrefetcher(q.ctx, src)
 	defer src.prefetcher.close()
 	return q.run(n, src, s)
 }

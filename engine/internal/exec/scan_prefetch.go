@@ -47,7 +47,7 @@ func remoteTable(t plan.Table) contract.FileTable {
 
 // newPrefetcher returns nil unless s reads chunks that are remote, or not in the page cache. The
 // caller must close the result.
-func newPrefetcher(ctx context.Context, s *scan, mayStop bool) *prefetcher {
+func newPrefetcher(ctx context.Context, s *scan) *prefetcher {
 	t, ok := s.node.Table.(contract.FileTable)
 	if !ok || s.sharers == 0 {
 		return nil
@@ -65,7 +65,7 @@ func newPrefetcher(ctx context.Context, s *scan, mayStop bool) *prefetcher {
 	}
 	r.takesAll.Store(s.filter == nil || r.hasSmallLateColumns())
 	o := prefetchOptions(s.memory)
-	o.MayStop, o.MayGrow = mayStop, !r.takesAll.Load()
+	o.MayStop, o.MayGrow = s.mayStop, !r.takesAll.Load()
 	r.Plan = prefetch.NewPlan(ctx, len(s.parts), r.rangesOf, o)
 	return r
 }

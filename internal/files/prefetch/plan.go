@@ -41,7 +41,6 @@ const (
 // methods never wait for a server, and do nothing if it is nil.
 type Plan struct {
 	ranges  func(step int) []Range
-	count   int // of the steps
 	options Options
 	ctx     context.Context // ends with the plan
 	cancel  context.CancelFunc
@@ -50,10 +49,10 @@ type Plan struct {
 
 	mu      sync.Mutex
 	steps   map[int]*step // those that are planned, and have not ended
-	ended   []bool
-	next    int   // the first step that has not been planned ahead
-	ahead   int64 // the bytes of the steps that have not begun
-	read    int64 // the bytes of the steps that have ended
+	ended   []bool        // by step; its length never changes
+	next    int           // the first step that has not been planned ahead
+	ahead   int64         // the bytes of the steps that have not begun
+	read    int64         // the bytes of the steps that have ended
 	uses    map[*block]*use
 	queue   []*block // those that should be fetched, in order
 	advised Size     // the ranges of local files
@@ -78,7 +77,7 @@ type use struct {
 // before Begin. The caller must close the plan.
 func NewPlan(ctx context.Context, steps int, ranges func(step int) []Range, o Options) *Plan {
 	p := &Plan{
-		ranges: ranges, count: steps, options: o, space: tempfile.SpaceOf(ctx, ""),
+		ranges: ranges, options: o, space: tempfile.SpaceOf(ctx, ""),
 		steps: map[int]*step{}, ended: make([]bool, steps), uses: map[*block]*use{},
 	}
 	p.ctx, p.cancel = context.WithCancel(ctx)
@@ -108,7 +107,7 @@ func (p *Plan) begin(first, last int) {
 	}
 	// A plan that waits until much room is free makes long requests.
 	if most := p.mostAhead(); p.ahead <= most/4*3 {
-		for ; p.next < p.count && p.ahead < most && len(p.queue)+r.ranges < maxAheadBlocks; p.next++ {
+		for ; p.next < len(p.ended) && p.ahead < most && len(p.queue)+r.ranges < maxAheadBlocks; p.next++ {
 			if !p.ended[p.next] {
 				p.want(&r, p.next)
 			}

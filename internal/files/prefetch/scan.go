@@ -110,7 +110,7 @@ func (f *follower) Read(p []byte) (n int, err error) {
 const overlap = 64 << 10
 
 func (s *Scan) stepAt(position int64) int {
-	return int(min(max(position, 0)/scanStep, int64(s.plan.count-1)))
+	return int(min(max(position, 0)/scanStep, int64(len(s.plan.ended)-1)))
 }
 
 // Close cancels the requests in flight, and frees all bytes. Later reads are not fetched ahead.
