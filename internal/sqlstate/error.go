@@ -3,6 +3,7 @@ package sqlstate
 import (
 	"errors"
 	"fmt"
+	"strings"
 )
 
 // Error is an error that may have a code. SQLState returns "" if it leaves that to its causes.
@@ -50,4 +51,10 @@ func Of(err error) string {
 		}
 	}
 	return ""
+}
+
+// IsAboutValue reports whether err is of the classes for a second row, a bad value or ERROR().
+func IsAboutValue(err error) bool {
+	code := Of(err)
+	return strings.HasPrefix(code, "21") || strings.HasPrefix(code, "22") || strings.HasPrefix(code, "P0")
 }

@@ -114,9 +114,7 @@ func (c *joinChecks) runPlan(n plan.Node) error {
 	if plan.AnyNode(n, streamsFile) {
 		return errStreamed
 	}
-	o := Options{Threads: c.opt.Threads, Memory: c.opt.Memory, Space: c.opt.Space, Trial: c.opt.Trial, AnyOrder: true}
-	if c.opt.Remote != nil {
-		o.Remote = c.opt.Remote.Another()
-	}
+	o := c.opt.forAnotherPlan()
+	o.AnyOrder = true
 	return Each(loss.With(c.ctx, nil), n, o, func(int, *vector.Batch) error { return nil })
 }

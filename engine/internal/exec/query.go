@@ -237,7 +237,7 @@ func Each(ctx context.Context, n plan.Node, o Options, f func(w int, b *vector.B
 		if o.AnyOrder {
 			s = anyOrder{s}
 		}
-		return q.start(n, func(n plan.Node) sink { return q.observe(n, nil, s) })
+		return q.start(r.n, func(n plan.Node) sink { return q.observe(n, nil, s) })
 	})
 }
 
@@ -299,6 +299,8 @@ type Options struct {
 	Done func() // called when the query and its goroutines have ended; may be nil
 
 	Trial Trial
+
+	isReduced bool // the plan is or serves the result of restarts.reduce, which then leaves it alone
 }
 
 // Trial has settings that change how a query runs, but not its result. Only tests change them.

@@ -19,6 +19,7 @@ import (
 //   - Fewer workers, or another distribution over the nodes, need less memory.
 //   - A mapped file cannot be read any more. Its table then finds the values elsewhere, or says what
 //     is damaged.
+//   - It has failed for a row that a join may drop.
 type restarts struct {
 	n      plan.Node
 	o      Options
@@ -30,6 +31,7 @@ type restarts struct {
 	hasRows atomic.Bool
 	gaveWay *errGaveWay
 
+	tables     []*Table // those that reduce has made for n
 	hasEffects bool
 	hadFault   bool
 	lackedDisk bool // an attempt has failed for that, so the next do not spill for others
@@ -43,9 +45,11 @@ type errGaveWay struct {
 
 func (e *errGaveWay) Unwrap() error { return e.ErrMemory }
 
-// run calls attempt with a new query for n each time, and ends that.
+// run calls attempt with a new query each time, and ends that. attempt must run r.n, which has the
+// rows of n.
 func (r *restarts) run(ctx context.Context, n plan.Node, o Options, attempt func(*query) error) error {
 	r.n, r.o, r.hasEffects = n, o, hasEffects(n)
+	defer r.releaseTables()
 	for {
 		err := r.runOnce(ctx, attempt)
 		if r.gaveWay != nil {
@@ -134,7 +138,7 @@ func (r *restarts) prepare(ctx context.Context, failure error) (again bool, err 
 	}
 	refusal, ok := errors.AsType[*ErrMemory](failure)
 	if !ok {
-		return false, failure
+		return r.reduce(ctx, failure), failure
 	}
 	if r.gaveWay != nil {
 		err := r.awaitMemory(ctx)

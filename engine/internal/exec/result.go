@@ -52,7 +52,7 @@ func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 	attempt := func(q *query) error {
 		end.q, q.awaitReader = q, end.awaitReader
 		return task.Run(func() error {
-			return q.start(n, func(n plan.Node) sink {
+			return q.start(end.restarts.n, func(n plan.Node) sink {
 				q.result = n
 				rows := newOrdered(q, -1, 0, q.observe(n, nil, end))
 				if o.HoldArrays {

@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/internal/vector/nested"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/tables/access"
 	"github.com/eau2db/eau2/internal/types/decimal"
 )
@@ -159,7 +160,7 @@ func (pl *planner) share(ctx context.Context, n, part plan.Node, why optimize.Re
 		return plan.Replace(n, part, as(rows)), nil
 	case tentative, !why.Must && errors.Is(err, exec.ErrOutOfMemory):
 		return n, nil
-	case isDataError(err) && optimize.MayUnshare(part): // the joins of its readers may drop the row
+	case sqlstate.IsAboutValue(err) && optimize.MayUnshare(part): // the joins of its readers may drop the row
 		return n, nil
 	}
 	return nil, err

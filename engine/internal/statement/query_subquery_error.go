@@ -2,7 +2,6 @@ package statement
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -14,7 +13,7 @@ import (
 // only when a row needs its value. postponed returns err itself if every row does, or if err is not
 // about the data, because the statement may then have to restart.
 func postponed(e plan.Expr, q *plan.Subquery, err error) (plan.Expr, error) {
-	if !isDataError(err) || alwaysNeeds(e, q) {
+	if !sqlstate.IsAboutValue(err) || alwaysNeeds(e, q) {
 		return nil, err
 	}
 	fail := func(_ []*vector.Vec, out *vector.Vec) error {
@@ -26,14 +25,6 @@ func postponed(e plan.Expr, q *plan.Subquery, err error) (plan.Expr, error) {
 	f := &function.Func{Name: "FAILED SUBQUERY", Class: function.Closure}
 	f.Overloads = []function.Overload{{Result: q.T, Eval: fail}}
 	return plan.TypedCall(f, plan.TypeOf(q)), nil
-}
-
-// dataErrorClasses are the classes of SQLSTATEs for a second row, for a bad value, and for ERROR().
-var dataErrorClasses = []string{"21", "22", "P0"}
-
-func isDataError(err error) bool {
-	hasClass := func(class string) bool { return strings.HasPrefix(sqlstate.Of(err), class) }
-	return slices.ContainsFunc(dataErrorClasses, hasClass)
 }
 
 // alwaysNeeds reports whether e has q in a place that no CASE, AND or OR can skip.

@@ -84,6 +84,8 @@
 //   - So do the expressions of all operators below a join (join_check_sites.go).
 //   - Only after such an error, package exec calls [CheckJoins]. That follows the bad rows through
 //     the operators above them (join_check_rows.go), and raises the error if one is left.
+//   - Other errors, such as that of a sum, end the plan. It then runs once more, with semi joins
+//     below the operators that can fail ([ReduceBeforeErrors]).
 //   - A join that is not inner waits if a pair of rows can fail. It then tests each distinct value
 //     once, if that pays (rule_distinct_values.go).
 //   - A correlated subquery is tried on all its rows. If that fails or would take long, it first

@@ -41,6 +41,9 @@ func (s *estimator) splitDisjunction(n plan.Node) plan.Node {
 	if !repeatable(j.Right) || j.Kind == plan.Inner && !repeatable(j.Left) {
 		return n
 	}
+	for i, c := range conds {
+		conds[i] = guardingWarnings(c, plan.WidthOf(j.Left))
+	}
 	switch j.Kind {
 	case plan.Anti:
 		return antiJoins(j.Left, j.Right, conds)
@@ -123,6 +126,27 @@ func mayGuardWarning(or *plan.Logic) bool {
 	return slices.ContainsFunc(or.Args, func(e plan.Expr) bool {
 		return len(plan.Conjuncts(e)) > 1 && plan.Reporters(e) > 0
 	})
+}
+
+// guardingWarnings returns on, the condition of a join whose left side has width columns. Its keys
+// that warn are NULL for the rows that a condition on their side excludes.
+func guardingWarnings(on plan.Expr, width int) plan.Expr {
+	conds := slices.Clone(plan.Conjuncts(on))
+	guarded := func(x plan.Expr) plan.Expr {
+		guards, _ := split(conds, func(e plan.Expr) bool {
+			return plan.SideOf(e, width) == plan.SideOf(x, width) && !canFailOrWarn(e)
+		})
+		if len(guards) == 0 || plan.Reporters(x) == 0 {
+			return x
+		}
+		return &plan.Case{Whens: []plan.When{{Cond: plan.And(guards...), Then: x}}, Else: nullFor(x), T: x.Type()}
+	}
+	for i, c := range conds {
+		if _, isKey := plan.JoinKeyOf(c, width); isKey {
+			conds[i] = mapChildren(c, guarded)
+		}
+	}
+	return plan.And(conds...)
 }
 
 // byNullSide returns the factors of a row comparison as three alternatives: it is true, the left

@@ -7,7 +7,6 @@ import "github.com/eau2db/eau2/engine/internal/plan"
 // if it would drop every row of n with such a value, and with NULL. PushRuntimeFilter finds no scan
 // if that is not possible.
 func PushRuntimeFilter(n plan.Node, col int, f func(s *plan.Scan, col int)) {
-	s, passes := plan.Origin(n, &plan.Column{Index: col}), true
 	switch n := n.(type) {
 	case *plan.Scan:
 		f(n, col)
@@ -15,24 +14,34 @@ func PushRuntimeFilter(n plan.Node, col int, f func(s *plan.Scan, col int)) {
 		for _, in := range n.Ins {
 			PushRuntimeFilter(in, col, f)
 		}
-	case *plan.Limit, *plan.Top, *plan.Exchange:
-		passes = false
-	case *plan.Project:
-		passes = !plan.OwnSideEffects(n)
-	case *plan.FlatMap:
-		passes = n.Func == nil
-	case *plan.Sort:
-		passes = n.Limit < 0 && n.Offset == 0
-	case *plan.Window:
-		passes = byPartition(n, plan.ColumnsOf(n)[col])
-	case *plan.Join: // a row that loses its match in an outer join gets NULLs, so it is dropped, too
-		if passes = n.Kind == plan.Inner || col < plan.WidthOf(n.Left); passes && n.Kind != plan.Single {
+	case *plan.Join:
+		if n.Kind != plan.Single && passesFilter(n, col) {
 			pushToBuildSide(n, col, f)
 		}
 	}
-	if passes && s.Column() >= 0 {
+	if s := plan.Origin(n, &plan.Column{Index: col}); s.Column() >= 0 && passesFilter(n, col) {
 		PushRuntimeFilter(s.Input, s.Column(), f)
 	}
+}
+
+// passesFilter reports whether a filter that drops NULLs and some values of column col of n may
+// move to the plan.Origin of that column.
+func passesFilter(n plan.Node, col int) bool {
+	switch n := n.(type) {
+	case *plan.Limit, *plan.Top, *plan.Exchange:
+		return false
+	case *plan.Project:
+		return !plan.OwnSideEffects(n)
+	case *plan.FlatMap:
+		return n.Func == nil
+	case *plan.Sort:
+		return n.Limit < 0 && n.Offset == 0
+	case *plan.Window:
+		return byPartition(n, plan.ColumnsOf(n)[col])
+	case *plan.Join: // a row that loses its match in an outer join gets NULLs, so it is dropped, too
+		return n.Kind == plan.Inner || col < plan.WidthOf(n.Left)
+	}
+	return true
 }
 
 // pushToBuildSide is PushRuntimeFilter for the build columns that must equal col, if that is a

@@ -2,6 +2,7 @@ package sqltest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -114,6 +115,80 @@ func TestAJoinKeepsABadValueFromAnySubquery(t *testing.T) {
 			query := "SELECT sum(v) FROM (" + subquery + ") x JOIN b ON x.id * 2 = "
 			Expect(t, e, query+"b.id * 2 => 36")
 			Expect(t, e, query+"(b.id + 1) * 2 => error: 'bad'")
+		}
+	}
+}
+
+// Only the default dialect has sums that overflow.
+func TestAJoinKeepsAGroupFromASumThatWouldOverflow(t *testing.T) {
+	t.Parallel()
+	nodes := OpenNodes(t, 3, 2, Options{})
+	ForcePlans(nodes)
+	for _, e := range []*Engine{OpenEngine(t, Options{}), nodes[0]} {
+		RunAll(t, e,
+			"CREATE TABLE b AS SELECT i AS id FROM generate_series(0, 8) r(i)",
+			"CREATE TABLE c AS SELECT least(i, 9) AS id, IF(i < 9, i, 9223372036854775807) big FROM generate_series(0, 10) r(i)")
+		for _, sums := range []string{
+			"(SELECT id, sum(big) v FROM c GROUP BY id)",
+			"(SELECT id, sum(big) OVER (PARTITION BY id) v FROM c)",
+		} {
+			Expect(t, e, strings.ReplaceAll(`
+				SELECT sum(v) FROM @ x JOIN b ON x.id * 2 = b.id * 2 => 36
+				SELECT sum(v) FROM @ x JOIN b ON x.id * 2 = b.id * 2 JOIN b d ON d.id = x.v => 36
+				SELECT sum(v) FROM @ x JOIN b ON x.id <= b.id AND b.id = x.v => 36
+				SELECT sum(v) FROM b LEFT JOIN @ x ON x.id * 2 = b.id * 2 => 36
+				SELECT count(v) FROM @ x JOIN b ON x.v = b.id JOIN b d ON d.id = b.id * 2 + 9 => 0
+				SELECT sum(x.v + y.v) FROM @ x JOIN @ y ON x.id * 2 = y.id * 2 JOIN b ON y.id * 2 = b.id * 2 => 72
+				SELECT sum(v) FROM @ x JOIN b ON x.id * 2 = b.id * 2 WHERE NOT EXISTS (SELECT * FROM b WHERE id = v + 6) => 33
+				SELECT sum(v) FROM @ x JOIN b ON x.id * 2 = b.id * 2 + 2 => error: out of the range
+				SELECT sum(v) FROM @ x JOIN b ON x.v = b.id => error: out of the range
+				SELECT count(v) FROM @ x LEFT JOIN b ON x.id * 2 = b.id * 2 => error: out of the range
+				SELECT count(x.v + y.v) FROM @ x JOIN @ y ON x.id * 2 = y.id * 2 => error: out of the range`, "@", sums))
+		}
+	}
+}
+
+var _ = RegisterFunc("fails_for_nine", func(i int64) (int64, error) {
+	if i == 9 {
+		return 0, errors.New("not for nine")
+	}
+	return i, nil
+})
+
+// No plan.JoinCheck can put off these errors, or find out whether they count.
+func TestAJoinKeepsARowFromAnyOperatorThatWouldFail(t *testing.T) {
+	t.Parallel()
+	o := Options{Dialect: "duckdb"}
+	nodes := OpenNodes(t, 3, 2, o)
+	ForcePlans(nodes)
+	for _, e := range []*Engine{OpenEngine(t, o), nodes[0]} {
+		RunAll(t, e,
+			"CREATE TABLE c AS SELECT i AS id, IF(i = 9, 'bad', i::TEXT) s FROM range(10) r(i)",
+			"CREATE TABLE b AS SELECT i AS id FROM range(9) r(i)",
+			"CREATE TABLE two AS SELECT least(i, 9) AS id, i FROM range(11) r(i)")
+		for subquery, message := range map[string]string{
+			"SELECT id, (SELECT i FROM two WHERE two.id = c.id) v FROM c":                  "more than one row",
+			"SELECT id, max((SELECT i FROM two WHERE two.id = c.id)) v FROM c GROUP BY id": "more than one row",
+			"SELECT id, (s || left('', (random() * 2)::INT))::INT v FROM c":                "'bad'",
+			"SELECT id, fails_for_nine(id) v FROM c":                                       "nine",
+			"SELECT id, arg_max(s, id % 2)::INT v FROM c GROUP BY id":                      "'bad'",
+			"SELECT id, left(s, 4 * row_number() OVER (PARTITION BY id))::INT v " +
+				"FROM c JOIN range(10) r(id) USING (id)": "'bad'",
+		} {
+			query := "SELECT sum(v) FROM (" + subquery + ") x JOIN b ON x.id * 2 = "
+			Expect(t, e, query+"b.id * 2 => 36")
+			Expect(t, e, query+"b.id * 2 JOIN b d ON d.id = x.v => 36")
+			Expect(t, e, query+"b.id * 2 + 2 => error: "+message)
+		}
+		for _, other := range []string{
+			"SELECT id + floor(random())::INT id FROM b",
+			"SELECT arg_max(id, id % 3) id FROM b GROUP BY b.id",
+			"SELECT row_number() OVER (ORDER BY id) - 1 id FROM b JOIN c USING (id)",
+			"WITH RECURSIVE r(id) AS (SELECT 0 UNION ALL SELECT id + 1 FROM r WHERE id < 8) FROM r",
+		} {
+			query := "SELECT sum(v) FROM (SELECT id, max(s::INT) v FROM c GROUP BY id) x JOIN (" + other + ") y ON x.id * 2 = "
+			Expect(t, e, query+"y.id * 2 => 36")
+			Expect(t, e, query+"y.id * 2 + 2 => error: 'bad'")
 		}
 	}
 }

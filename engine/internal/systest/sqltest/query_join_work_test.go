@@ -119,9 +119,14 @@ func TestAnOrThatWarnsBecomesJoinsWithKeys(t *testing.T) {
 			t.Errorf("%s gives %s, want a warning of 30 values", query, got)
 		}
 	}
-	guarded := "SELECT count(*) FROM a JOIN b ON a.s <> 'x' AND b.id = a.s::INT OR a.t = b.t"
-	if got := Text(t, e, guarded, false); strings.Contains(got, "NULL for") {
-		t.Errorf("%s gives %s, want no warning", guarded, got)
+	for _, guarded := range []string{
+		"SELECT count(*) FROM a JOIN b ON a.s <> 'x' AND b.id = a.s::INT OR a.t = b.t",
+		"SELECT count(*) FROM a LEFT JOIN b ON a.s <> 'x' AND (b.id = a.s::INT OR a.t = b.t)",
+		"SELECT count(*) FROM b RIGHT JOIN a ON a.s <> 'x' AND (b.id = a.s::INT OR a.t = b.t)",
+	} {
+		if got := Text(t, e, guarded, false); strings.Contains(got, "NULL for") {
+			t.Errorf("%s gives %s, want no warning", guarded, got)
+		}
 	}
 }
 
