@@ -50,6 +50,9 @@ func (e *errGaveWay) Unwrap() error { return e.ErrMemory }
 func (r *restarts) run(ctx context.Context, n plan.Node, o Options, attempt func(*query) error) error {
 	r.n, r.o, r.hasEffects = n, o, hasEffects(n)
 	defer r.releaseTables()
+	if o.Stats == nil && optimize.JoinsHugeSums(n) { // the statistics are for the operators of n
+		r.reduce(ctx)
+	}
 	for {
 		err := r.runOnce(ctx, attempt)
 		if r.gaveWay != nil {
@@ -138,7 +141,7 @@ func (r *restarts) prepare(ctx context.Context, failure error) (again bool, err 
 	}
 	refusal, ok := errors.AsType[*ErrMemory](failure)
 	if !ok {
-		return r.reduce(ctx, failure), failure
+		return r.isAboutValue(failure) && r.reduce(ctx), failure
 	}
 	if r.gaveWay != nil {
 		err := r.awaitMemory(ctx)

@@ -11,14 +11,14 @@ import (
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
-// reduce reports whether failure may come from a row that a join drops. The next attempt then has a
-// plan that drops such rows first.
-func (r *restarts) reduce(ctx context.Context, failure error) bool {
+// reduce lets the next attempts drop the rows that the joins do not need before operators can fail
+// for them. It reports whether that changes the plan.
+func (r *restarts) reduce(ctx context.Context) bool {
 	isPart := r.o.Inputs != nil || r.o.Chunks != nil
 	if r.o.isReduced || isPart || r.hasEffects {
 		return false
 	}
-	if !r.isAboutValue(failure) || ctx.Err() != nil || plan.AnyNode(r.n, streamsFile) {
+	if ctx.Err() != nil || plan.AnyNode(r.n, streamsFile) {
 		return false
 	}
 	r.o.isReduced = true

@@ -3,6 +3,7 @@ package optimize
 import (
 	"slices"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
@@ -22,6 +23,38 @@ func ReduceBeforeErrors(n plan.Node, store func(plan.Node) (plan.Node, error)) p
 		return nil
 	}
 	return withNewChecks(n)
+}
+
+// JoinsHugeSums reports whether n has a sum below a join whose values are so large that an overflow
+// is likely. Its first groups may be in the result before that, and then n cannot run again.
+func JoinsHugeSums(n plan.Node) bool {
+	if _, ok := n.(*plan.Join); ok {
+		return plan.AnyNode(n, hasHugeSum)
+	}
+	return slices.ContainsFunc(n.Inputs(), JoinsHugeSums)
+}
+
+func hasHugeSum(n plan.Node) bool {
+	return slices.ContainsFunc(aggregatesOf(n), func(a plan.Agg) bool {
+		if a.Func != aggregate.Sum || a.T != column.Int {
+			return false
+		}
+		most := magnitude(n.Inputs()[0], a.Args[0])
+		return most > 1<<32 && most <= 1<<63 && most*Rows(n.Inputs()[0]) >= 1<<63
+	})
+}
+
+// aggregatesOf returns the calls of an aggregate or a window.
+func aggregatesOf(n plan.Node) (aggs []plan.Agg) {
+	switch n := n.(type) {
+	case *plan.Aggregate:
+		return n.Aggs
+	case *plan.Window:
+		for _, c := range n.Calls {
+			aggs = append(aggs, c.Agg)
+		}
+	}
+	return aggs
 }
 
 // joinReduction is the state of ReduceBeforeErrors.
@@ -58,26 +91,19 @@ func withNewChecks(n plan.Node) plan.Node {
 
 // canFail reports whether n itself may raise an error for a row that joins drop.
 func (r *joinReduction) canFail(n plan.Node) bool {
-	canAggregateFail := func(a plan.Agg) bool { return !a.Func.Counts && a.Func.Extreme == 0 }
 	switch n := n.(type) {
 	case *plan.Join:
 		if n.Kind == plan.Single && !n.AsOf {
 			return true
 		}
-	case *plan.Aggregate:
-		if slices.ContainsFunc(n.Aggs, canAggregateFail) {
-			return true
-		}
-	case *plan.Window:
-		for _, c := range n.Calls {
-			if canAggregateFail(c.Agg) && !c.Func.Position && c.Func != aggregate.DenseRank {
-				return true
-			}
-		}
 	case *plan.FlatMap:
 		if n.Func != nil {
 			return true
 		}
+	}
+	computes := func(a plan.Agg) bool { return !a.Func.Counts && a.Func.Extreme == 0 && !a.Func.Position }
+	if slices.ContainsFunc(aggregatesOf(n), computes) {
+		return true
 	}
 	return slices.ContainsFunc(plan.Exprs(n), func(e plan.Expr) bool {
 		return canFail(e) || r.distrustsChecks && plan.AnySubexpr(e, isChecked)
@@ -209,9 +235,10 @@ func linksOf(j *plan.Join, i int, keysMayFail bool) (links []link, keys []plan.E
 	return links, keys
 }
 
-// isHarmless reports whether e can be computed once more for any row of n.
+// isHarmless reports whether e can be computed once more for any row of n. A checked call can, since
+// its plan.JoinCheck does not depend on where it is.
 func isHarmless(n plan.Node, e plan.Expr) bool {
-	return canComputeAgain(e) && !canFailIn(n, e) && plan.Reporters(e) == 0 && !plan.AnySubexpr(e, isChecked)
+	return canComputeAgain(e) && !canFailIn(n, e) && plan.Reporters(e) == 0
 }
 
 // reducersOfInput returns by, the reducers of n, for its input i. They lose the links that cannot

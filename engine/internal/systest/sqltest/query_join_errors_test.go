@@ -148,6 +148,17 @@ func TestAJoinKeepsAGroupFromASumThatWouldOverflow(t *testing.T) {
 	}
 }
 
+func TestAJoinKeepsTheLastOfManyGroupsFromASumThatWouldOverflow(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{})
+	Expect(t, e, `
+		CREATE TABLE b AS SELECT i AS id FROM generate_series(0, 8) r(i)
+		CREATE TABLE c AS SELECT least(i, 99999) id, IF(i < 99999, i, 9223372036854775807) big FROM generate_series(0, 100000) r(i)
+		CREATE TABLE sums AS SELECT v FROM (SELECT id, sum(big) v FROM c GROUP BY id) x JOIN b ON x.id = b.id + 1
+		SELECT sum(v) FROM sums => 45
+		SELECT v FROM (SELECT id, sum(big) OVER (PARTITION BY id) v FROM c) x JOIN b ON x.id * 2 = b.id * 2 - 16 => 0`)
+}
+
 var _ = RegisterFunc("fails_for_nine", func(i int64) (int64, error) {
 	if i == 9 {
 		return 0, errors.New("not for nine")
@@ -180,6 +191,8 @@ func TestAJoinKeepsARowFromAnyOperatorThatWouldFail(t *testing.T) {
 			Expect(t, e, query+"b.id * 2 JOIN b d ON d.id = x.v => 36")
 			Expect(t, e, query+"b.id * 2 + 2 => error: "+message)
 		}
+		Expect(t, e, "SELECT sum(x.id) FROM b JOIN (FROM two WHERE i % 5 = 1) y ON b.id = y.id "+
+			"JOIN (SELECT id, s || left('', (random() * 2)::INT) s FROM c) x ON y.id = x.id::TEXT::INT WHERE x.s::INT = b.id => 7")
 		for _, other := range []string{
 			"SELECT id + floor(random())::INT id FROM b",
 			"SELECT arg_max(id, id % 3) id FROM b GROUP BY b.id",
