@@ -31,7 +31,8 @@ type restarts struct {
 	hasRows atomic.Bool
 	gaveWay *errGaveWay
 
-	tables     []*Table // those that reduce has made for n
+	tables     []*Table // those that store has made for n
+	badValue   error    // the failure for which n was reduced, or nil
 	hasEffects bool
 	hadFault   bool
 	lackedDisk bool // an attempt has failed for that, so the next do not spill for others
@@ -50,9 +51,7 @@ func (e *errGaveWay) Unwrap() error { return e.ErrMemory }
 func (r *restarts) run(ctx context.Context, n plan.Node, o Options, attempt func(*query) error) error {
 	r.n, r.o, r.hasEffects = n, o, hasEffects(n)
 	defer r.releaseTables()
-	if o.Stats == nil && optimize.JoinsHugeSums(n) { // the statistics are for the operators of n
-		r.reduce(ctx)
-	}
+	r.holdBack(ctx)
 	for {
 		err := r.runOnce(ctx, attempt)
 		if r.gaveWay != nil {
@@ -61,7 +60,11 @@ func (r *restarts) run(ctx context.Context, n plan.Node, o Options, attempt func
 		if err == nil || r.hasRows.Load() {
 			return err
 		}
-		if again, err := r.prepare(ctx, err); !again {
+		again, err := r.prepare(ctx, err)
+		if !again && r.badValue != nil && errors.Is(err, ErrOutOfMemory) { // the semi joins have needed more
+			return r.badValue
+		}
+		if !again {
 			return err
 		}
 		o.Stats.forget(n)
@@ -141,7 +144,7 @@ func (r *restarts) prepare(ctx context.Context, failure error) (again bool, err 
 	}
 	refusal, ok := errors.AsType[*ErrMemory](failure)
 	if !ok {
-		return r.isAboutValue(failure) && r.reduce(ctx), failure
+		return r.reduce(ctx, failure), failure
 	}
 	if r.gaveWay != nil {
 		err := r.awaitMemory(ctx)

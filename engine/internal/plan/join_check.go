@@ -72,3 +72,17 @@ func MapJoinChecks(n Node, f func(Node) Node) Node {
 	}
 	return Transform(n, func(n Node) Node { return MapExprs(n, func(e Expr) Expr { return Rewrite(e, replace) }) })
 }
+
+// Unchecked returns a for messages: without the calls that put off the errors of its arguments.
+func (a Agg) Unchecked() Agg {
+	a.Args = slices.Clone(a.Args)
+	for i, x := range a.Args {
+		a.Args[i] = Rewrite(x, func(e Expr) Expr {
+			if c, ok := e.(*Call); ok && c.JoinCheck != nil {
+				return c.Args[0]
+			}
+			return e
+		})
+	}
+	return a
+}

@@ -113,7 +113,8 @@ func setNull(out *vector.Vec, i int) {
 func finite(f float64) bool { return math.Abs(f) <= math.MaxFloat64 }
 
 func rangeError(a *plan.Agg) error {
-	err := sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "%s: the result is out of the range of %s", a, a.T)
+	const message = "%s: the result is out of the range of %s"
+	err := sqlstate.Errorf(sqlstate.NumericValueOutOfRange, message, a.Unchecked(), a.T)
 	return a.Label.Wrap(err)
 }
 

@@ -25,13 +25,19 @@ func ReduceBeforeErrors(n plan.Node, store func(plan.Node) (plan.Node, error)) p
 	return withNewChecks(n)
 }
 
-// JoinsHugeSums reports whether n has a sum below a join whose values are so large that an overflow
-// is likely. Its first groups may be in the result before that, and then n cannot run again.
-func JoinsHugeSums(n plan.Node) bool {
-	if _, ok := n.(*plan.Join); ok {
+// StreamsHugeSums reports whether a join passes the rows of n on as they come, and has a sum below
+// it whose values are so large that an overflow is likely. If those rows are few enough to store,
+// they should wait for the last group, since a plan cannot run again after its first row.
+func StreamsHugeSums(n plan.Node) bool { return streamsHugeSums(n) && Rows(n) <= maxStoredRows }
+
+func streamsHugeSums(n plan.Node) bool {
+	switch n.(type) {
+	case *plan.Join:
 		return plan.AnyNode(n, hasHugeSum)
+	case *plan.Aggregate, *plan.Sort, *plan.Window:
+		return false
 	}
-	return slices.ContainsFunc(n.Inputs(), JoinsHugeSums)
+	return slices.ContainsFunc(n.Inputs(), streamsHugeSums)
 }
 
 func hasHugeSum(n plan.Node) bool {
@@ -62,20 +68,6 @@ type joinReduction struct {
 	store           func(plan.Node) (plan.Node, error)
 	distrustsChecks bool // a check may have raised an error because it could not know a value
 	hasReduced      bool
-}
-
-// reducer says that a row of an operator counts only if it has a match in rows.
-type reducer struct {
-	rows  plan.Node
-	links []link // if there are none, any row is a match
-}
-
-// link is a comparison of an expression over an operator with a column of a reducer.
-type link struct {
-	comparison *plan.Call
-	at         int // the argument that own replaces; column replaces the other
-	own        plan.Expr
-	column     int
 }
 
 // defersUnknownRows reports whether n scans rows that each plan would compute differently.
@@ -177,21 +169,18 @@ func dropsUnmatched(j *plan.Join, i int) bool {
 // sideAt returns the side of a join that is its input i.
 func sideAt(i int) plan.Side { return plan.LeftSide + plan.Side(i) }
 
-// maxReducerRows is the largest estimate of a side that is run to reduce the other. A query with a
-// LIMIT may never read all of it.
-const maxReducerRows = 1 << 27
+// maxStoredRows is the largest estimate of a side that is run to reduce the other. It limits how
+// long an error that stays is put off.
+const maxStoredRows = 1 << 23
 
 // reducerFrom runs n, which stands for input i of j, and returns the reducer of the other input. It
 // also returns what j must read in place of n, whose rows may be others the next time.
 func (r *joinReduction) reducerFrom(j *plan.Join, i int, n plan.Node) (by reducer, side plan.Node, ok bool) {
-	if plan.ReadsWorking(n) || plan.HasParams(n) || Rows(n) > maxReducerRows {
+	if plan.ReadsWorking(n) || plan.HasParams(n) || Rows(n) > maxStoredRows {
 		return by, nil, false
 	}
 	var err error
 	if !canRunAgain(n) {
-		if plan.WidthOf(n) == 0 {
-			return by, nil, false
-		}
 		if n, err = r.store(withNewChecks(n)); err != nil {
 			return by, nil, false
 		}
@@ -210,125 +199,4 @@ func (r *joinReduction) reducerFrom(j *plan.Join, i int, n plan.Node) (by reduce
 		}
 	}
 	return by, nil, false
-}
-
-// linksOf returns the comparisons between the inputs of j as links of input i. keys has their
-// columns, over the other input.
-func linksOf(j *plan.Join, i int, keysMayFail bool) (links []link, keys []plan.Expr) {
-	width := plan.WidthOf(j.Left)
-	for _, cond := range plan.Conjuncts(j.On) {
-		c, ok := cond.(*plan.Call)
-		if !ok || !c.Func.IsComparison() || c.CanFail() {
-			continue
-		}
-		for at, own := range c.Args {
-			key := c.Args[1-at]
-			if plan.SideOf(own, width) != sideAt(i) || plan.SideOf(key, width) != sideAt(1-i) {
-				continue
-			}
-			own, key = plan.Shift(own, -i*width), plan.Shift(key, (i-1)*width)
-			if isHarmless(j.Inputs()[i], own) && canComputeAgain(key) && (keysMayFail || !canFailOrWarn(key)) {
-				links, keys = append(links, link{c, at, own, len(keys)}), append(keys, key)
-			}
-		}
-	}
-	return links, keys
-}
-
-// isHarmless reports whether e can be computed once more for any row of n. A checked call can, since
-// its plan.JoinCheck does not depend on where it is.
-func isHarmless(n plan.Node, e plan.Expr) bool {
-	return canComputeAgain(e) && !canFailIn(n, e) && plan.Reporters(e) == 0
-}
-
-// reducersOfInput returns by, the reducers of n, for its input i. They lose the links that cannot
-// be tested there.
-func reducersOfInput(n plan.Node, i int, by []reducer) (below []reducer) {
-	for _, b := range by {
-		var links []link
-		for _, l := range b.links {
-			if l.own = overInput(n, i, l); l.own != nil {
-				links = append(links, l)
-			}
-		}
-		isEquality := func(l link) bool { return l.comparison.Func.Equality }
-		if len(links) > 2 && !slices.ContainsFunc(links, isEquality) { // they would test all pairs
-			links = links[:2]
-		}
-		below = append(below, reducer{b.rows, links})
-	}
-	return below
-}
-
-// overInput returns the expression of l over input i of n. It returns nil unless the rows of that
-// input without a match change only rows of n without one.
-func overInput(n plan.Node, i int, l link) plan.Expr {
-	if _, ok := n.(*plan.Union); ok {
-		return l.own
-	}
-	columns := plan.ColumnsOf(n)
-	for _, col := range plan.ColumnsIn(l.own) {
-		c := columns[col].(*plan.Column)
-		if j, ok := n.(*plan.Join); ok {
-			if c = columnOfSide(j, c, sideAt(i)); c == nil {
-				return nil
-			}
-		}
-		from := plan.Origin(n, c)
-		if from.Input == nil || !passesFilter(n, c.Index) {
-			return nil
-		}
-		if from.Padded && !rejectsNulls(l.over(len(columns)), func(null int) bool { return null == col }) {
-			return nil
-		}
-		columns[col] = from.Expr
-	}
-	if own := withColumns(l.own, columns); isHarmless(n.Inputs()[i], own) {
-		return own
-	}
-	return nil
-}
-
-// columnOfSide returns a column of j from side that is c, or equals it in all rows, or else nil.
-func columnOfSide(j *plan.Join, c *plan.Column, side plan.Side) *plan.Column {
-	width := plan.WidthOf(j.Left)
-	if plan.SideOf(c, width) == side {
-		return c
-	}
-	keys, _ := j.Keys()
-	for _, k := range keys {
-		own, other := k.Left, plan.Shift(k.Right, width)
-		if side == plan.RightSide {
-			own, other = other, own
-		}
-		if isPlainInner(j) && plan.IsColumn(own) && plan.Equal(other, c) {
-			return own.(*plan.Column)
-		}
-	}
-	return nil
-}
-
-// over returns the comparison as a condition of a join whose left side has width columns.
-func (l link) over(width int) plan.Expr {
-	c := *l.comparison
-	c.Args = slices.Clone(c.Args)
-	c.Args[l.at], c.Args[1-l.at] = l.own, plan.ColumnFor(c.Args[1-l.at], width+l.column, "key")
-	return &c
-}
-
-func (r *joinReduction) withSemiJoins(n plan.Node, by []reducer) plan.Node {
-	r.hasReduced = r.hasReduced || len(by) > 0
-	return semiJoins(n, by)
-}
-
-// semiJoins returns the rows of n that have a match in each of by, in their order.
-func semiJoins(n plan.Node, by []reducer) plan.Node {
-	for _, b := range by {
-		semi := &plan.Join{Kind: plan.Semi, Left: n, Right: b.rows}
-		for _, l := range b.links {
-			semi.On = plan.And(semi.On, l.over(plan.WidthOf(n)))
-		}
-		n = semi
-	}
-	return n
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -157,6 +158,30 @@ func TestAJoinKeepsTheLastOfManyGroupsFromASumThatWouldOverflow(t *testing.T) {
 		CREATE TABLE sums AS SELECT v FROM (SELECT id, sum(big) v FROM c GROUP BY id) x JOIN b ON x.id = b.id + 1
 		SELECT sum(v) FROM sums => 45
 		SELECT v FROM (SELECT id, sum(big) OVER (PARTITION BY id) v FROM c) x JOIN b ON x.id * 2 = b.id * 2 - 16 => 0`)
+}
+
+func TestHugeSumsBelowAJoinNeedNoFurtherMemory(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Threads: 2})
+	const sums = "(SELECT i % 100 g, sum(@) v FROM c GROUP BY 1) x"
+	Expect(t, e, `
+		CREATE TABLE c AS SELECT i, IF(i = 17, 4000000000000000000, i) big FROM generate_series(0, 999) r(i)
+		SET memory_limit = '8MB'
+		SELECT i FROM generate_series(1, 100000000) r(i) JOIN `+strings.ReplaceAll(sums, "@", "big")+` ON g = i WHERE v > 0 LIMIT 1 => 1
+		SELECT count(*) FROM generate_series(1, 400000) r(i) JOIN `+strings.ReplaceAll(sums, "@", "big * 2 + i * 9000000000000000")+
+		` ON v = i => error: SUM(((big * 2) + (i * 9000000000000000))): the result is out`)
+}
+
+func TestExplainAnalyzeCountsTheRowsOfTheLastAttempt(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{})
+	RunAll(t, e,
+		"CREATE TABLE b AS SELECT i AS id FROM generate_series(0, 8) r(i)",
+		"CREATE TABLE c AS SELECT least(i, 9) AS id, IF(i < 9, i, 9223372036854775807) big FROM generate_series(0, 10) r(i)")
+	const query = "SELECT sum(v) FROM (SELECT id, sum(big) v FROM c GROUP BY id) x JOIN b ON x.id * 2 = b.id * 2"
+	if got := Text(t, e, "EXPLAIN ANALYZE "+query, false); !regexp.MustCompile(`Join on [^\n]*\| 9 `).MatchString(got) {
+		t.Errorf("want a join with 9 rows:\n%s", got)
+	}
 }
 
 var _ = RegisterFunc("fails_for_nine", func(i int64) (int64, error) {
