@@ -11,7 +11,8 @@
 //	go run . -n 1000000 -scale 0.1            everything at a tenth of the size
 //	go run . -only ^pageviews/file/           the page views, from Parquet
 //	go run . -only '^tpch/hot/tpch(9|11)$'    two queries
-//	go run . -only ^market                    forty reports on skewed tables, also with UUIDs
+//	go run . -only ^market                    reports on skewed tables, also with UUIDs
+//	go run . -only ^hard/                     many different strings, and large units of work
 //	go run . -only _large/                    tables that are larger than memory
 //	go run . -only ^logs/                     logs that arrive in appends, also beside ClickHouse
 //	go run . -only ^lakehouse                 Iceberg and Delta, beside plain Parquet
@@ -111,6 +112,9 @@
 // reworded for eau2, which runs them in the dialect duckdb. Their constants keep DuckDB to about
 // two seconds on two cores. The targets for the geometric means are 3, 2 and 1.5, in that order.
 //
+// The suites market_short/hot, market_short_uuid/hot and market_short/file have twelve selective
+// reports of 4 to 17 tables. Few rows reach their joins, so fixed costs decide.
+//
 // DuckDB generates the 18 tables with sql/make/market.sql. The largest has about 0.2 n rows.
 // Foreign keys follow Zipf's law, and some are often NULL, or 0 or the empty string for "unknown".
 // Columns are correlated, also across tables. Once loaded, six tables get a primary key, which both
@@ -190,9 +194,10 @@
 // In spill/half, a query needs what EXPLAIN ANALYZE shows for its largest operator. It runs in turn
 // with half of that as its memory_limit, and without one.
 //
-// In texts/once, each run is a process, and is timed from its start to its end. The peers read the
-// CSV. Polars runs if $EAU2_PYTHON, or else python3, has it; it leaves dates as strings, and its
-// answers are not compared. "At the prompt" is the query on SoR with another statement after it.
+// In texts/once, each run is a process. eau2sh is timed from its start to its end, DuckDB without
+// its start, and Polars from after its import. The peers read the CSV. Polars runs if $EAU2_PYTHON,
+// or else python3, has it; it leaves dates as strings, and its answers are not compared. "At the
+// prompt" is the query on SoR with another statement after it.
 //
 // # Files on S3
 //

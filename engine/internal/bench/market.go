@@ -12,24 +12,30 @@ const marketTables = "countries cities customers sellers categories brands produ
 // constraint says so, as is usual in a warehouse.
 const marketKeyed = "countries customers sellers categories products carriers"
 
-// marketSuites returns the reports on a marketplace: on tables, on tables with UUIDs as keys, and
-// on files.
+// marketSuites returns the reports on a marketplace, and the selective ones.
 func (o options) marketSuites() []suite {
-	const title = "Reports on a marketplace"
+	return append(o.marketModes("market", "Reports on a marketplace"),
+		o.marketModes("market_short", "Selective reports on a marketplace")...)
+}
+
+// marketModes returns the reports of a script: on tables, on tables with UUIDs as keys, and on
+// files.
+func (o options) marketModes(name, title string) []suite {
 	files := inParquet("market", o.rows/5, marketTables)
 	uuids := inParquet("market_uuid", o.rows/5, marketTables).after(files)
 	files.dialect, uuids.dialect = "duckdb", "duckdb"
 	return []suite{
-		{"market", title, hotStored, files.withKeys(marketKeyed), marketQueries("0")},
-		{"market", title, fromFiles, files, marketQueries("0")},
-		{"market_uuid", title + " with UUIDs", hotStored, uuids.withKeys(marketKeyed),
-			marketQueries("'00000000-0000-0000-0000-000000000000'")},
+		{name, title, hotStored, files.withKeys(marketKeyed), marketQueries(name, "0")},
+		{name, title, fromFiles, files, marketQueries(name, "0")},
+		{name + "_uuid", title + " with UUIDs", hotStored, uuids.withKeys(marketKeyed),
+			marketQueries(name, "'00000000-0000-0000-0000-000000000000'")},
 	}
 }
 
-// marketQueries returns the reports. unknown is the literal of the key that stands for no value.
-func marketQueries(unknown string) []query {
-	queries := queriesIn("market", 0)
+// marketQueries returns the reports of a script. unknown is the literal of the key that stands for
+// no value.
+func marketQueries(name, unknown string) []query {
+	queries := queriesIn(name, 0)
 	for i := range queries {
 		queries[i].SQL = strings.ReplaceAll(queries[i].SQL, "$unknown", unknown)
 	}

@@ -137,7 +137,7 @@ func (o options) suites() []suite {
 		{"beyond", fmt.Sprintf("%d rows with %d MB", many, beyond.memory/1e6), stored, beyond, beyondQueries},
 	}
 	manyViews := generated("pageviews_tenfold", o.rows*3/10, "pageviews=*.parquet").after(pageViews)
-	return slices.Concat(usual, o.marketSuites(),
+	return slices.Concat(usual, o.marketSuites(), o.hardSuites(),
 		largeSuites("tpch", "TPC-H", inParquet("dbgen", 10*o.scale, tpchTables), o.tpchQueries(10*o.scale)),
 		largeSuites("pageviews", "Page views", manyViews, views))
 }

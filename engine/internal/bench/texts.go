@@ -10,15 +10,19 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 )
 
 const textsName = "texts/once"
 
-// polarsScript runs a query on the CSV of a table t, with the streaming engine.
-const polarsScript = `import sys, polars
-print(polars.SQLContext(t=polars.scan_csv(sys.argv[1])).execute(sys.argv[2]).collect(engine="streaming"))`
+// polarsScript runs a query on the CSV of a table t, with the streaming engine. It prints the
+// seconds that this took, without the start of Python and the import.
+const polarsScript = `import sys, time, polars
+start = time.perf_counter()
+polars.SQLContext(t=polars.scan_csv(sys.argv[1])).execute(sys.argv[2]).collect(engine="streaming")
+print(time.perf_counter() - start)`
 
 // python returns an interpreter that has Polars, or "".
 func python(ctx context.Context) string {
@@ -34,16 +38,26 @@ type textTimes struct{ sor, csv, prompt, duck, polars time.Duration }
 
 func (t textTimes) peer() time.Duration { return min(t.duck, cmp.Or(t.polars, t.duck)) }
 
-// texts measures programs that answer one query on a text file, from their start to their end.
-func (o options) texts(ctx context.Context, out io.Writer) error {
-	var all []query
-	for _, shape := range []string{"narrow", "mixed", "wide"} {
-		for _, q := range queriesIn("texts", 0) {
+// textQueries returns the queries on all shapes of files. Each name begins with the shape.
+func textQueries() (all []query) {
+	for _, shape := range []string{"narrow", "mixed", "wide", "strings"} {
+		queries := queriesIn("texts", 0)
+		if shape == "strings" {
+			queries = slices.DeleteFunc(queries, func(q query) bool { return q.Name == "group" })
+			queries = append(queries, queriesIn("texts_strings", 0)...)
+		}
+		for _, q := range queries {
 			q.Name = shape + "_" + q.Name
 			all = append(all, q)
 		}
 	}
-	if all = o.chosen(textsName, all); len(all) == 0 || !exists(o.eau2sh) {
+	return all
+}
+
+// texts measures programs that answer one query on a text file.
+func (o options) texts(ctx context.Context, out io.Writer) error {
+	all := o.chosen(textsName, textQueries())
+	if len(all) == 0 || !exists(o.eau2sh) {
 		return nil
 	}
 	files, err := generated("texts", o.rows, "t=.").tables(ctx, o)
@@ -51,7 +65,7 @@ func (o options) texts(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	fmt.Fprintf(out, "\n## The first query on a text file (%s)\n\n", textsName)
-	t := newTable(out, len("narrow_count"), "ms", "eau2, SoR", "eau2, CSV", "at the prompt", "DuckDB", "Polars", "times faster, SoR", "CSV")
+	t := newTable(out, len("strings_people"), "ms", "eau2, SoR", "eau2, CSV", "at the prompt", "DuckDB", "Polars", "times faster, SoR", "CSV")
 	polars, logSoR, logCSV := python(ctx), 0.0, 0.0
 	for _, q := range all {
 		shape, _, _ := strings.Cut(q.Name, "_")
@@ -73,47 +87,71 @@ func (o options) texts(ctx context.Context, out io.Writer) error {
 // timeText runs a query on the files at a path without its extension. The programs take turns.
 func (o options) timeText(ctx context.Context, sql, path, python string) (best textTimes, err error) {
 	on := func(extension string) string { return strings.Replace(sql, "FROM t", "FROM '"+path+extension+"'", 1) }
-	shell := func(statements ...string) func() error {
+	shell := func(statements ...string) func() (time.Duration, error) {
 		args := []string{"--no-init"}
 		for _, text := range statements {
 			args = append(args, "-e", text)
 		}
-		return func() error { return exec.CommandContext(ctx, o.eau2sh, args...).Run() }
+		return func() (time.Duration, error) {
+			start := time.Now()
+			err := exec.CommandContext(ctx, o.eau2sh, args...).Run()
+			return time.Since(start), err
+		}
 	}
 	err = makeOnce(path+".sor", func(to string) error {
-		return shell("COPY (FROM '" + path + ".csv') TO '" + to + "' (FORMAT sor)")()
+		_, err := shell("COPY (FROM '" + path + ".csv') TO '" + to + "' (FORMAT sor)")()
+		return err
 	})
 	if err == nil {
 		err = o.checkText(ctx, on(".sor"), on(".csv"))
 	}
 	type program struct {
 		best *time.Duration
-		run  func() error
+		run  func() (time.Duration, error)
 	}
 	programs := []program{
 		{&best.sor, shell(on(".sor"))}, {&best.csv, shell(on(".csv"))},
 		{&best.prompt, shell(on(".sor"), "SELECT 1")}, // only the last statement knows that none follows
-		{&best.duck, func() error { return o.inDuck(ctx, on(".csv")) }},
+		{&best.duck, func() (time.Duration, error) {
+			s, err := o.runOnce(ctx, duckMemory, job{SQL: []string{on(".csv")}})
+			return s.Took, err
+		}},
 	}
 	if python != "" {
-		programs = append(programs, program{&best.polars, func() error {
-			return exec.CommandContext(ctx, python, "-c", polarsScript, path+".csv", sql).Run()
+		programs = append(programs, program{&best.polars, func() (time.Duration, error) {
+			return timePolars(ctx, python, path+".csv", sql)
 		}})
 	}
 	for i := 0; i < o.runs*len(programs) && err == nil; i++ {
-		p, start := programs[i%len(programs)], time.Now()
-		err = p.run()
-		*p.best = min(cmp.Or(*p.best, time.Hour), time.Since(start))
+		var took time.Duration
+		p := programs[i%len(programs)]
+		took, err = p.run()
+		*p.best = min(cmp.Or(*p.best, time.Hour), took)
 	}
 	return best, err
+}
+
+// timePolars returns the time that polarsScript prints.
+func timePolars(ctx context.Context, python, csv, sql string) (time.Duration, error) {
+	seconds, err := exec.CommandContext(ctx, python, "-c", polarsScript, csv, sql).Output()
+	if err != nil {
+		return 0, fmt.Errorf("run Polars: %w", err)
+	}
+	return time.ParseDuration(strings.TrimSpace(string(seconds)) + "s")
+}
+
+// runOnce runs a job in a new engine.
+func (o options) runOnce(ctx context.Context, s side, j job) (sample, error) {
+	w := &worker{setup: setup{Side: s, Once: true, Temp: filepath.Join(o.data, "temp")}, here: o.oneProcess}
+	got, err := w.run(ctx, j)
+	return got, errors.Join(err, w.Close())
 }
 
 // checkText compares eau2's answers on both files with that of DuckDB on the CSV.
 func (o options) checkText(ctx context.Context, onSoR, onCSV string) error {
 	answerOf := func(s side, sql string) (*answer, error) {
-		w := &worker{setup: setup{Side: s, Once: true, Temp: filepath.Join(o.data, "temp")}, here: o.oneProcess}
-		got, err := w.run(ctx, job{SQL: []string{sql}, Answer: true})
-		return got.Answer, errors.Join(err, w.Close())
+		got, err := o.runOnce(ctx, s, job{SQL: []string{sql}, Answer: true})
+		return got.Answer, err
 	}
 	want, err := answerOf(duckMemory, onCSV)
 	for _, sql := range []string{onSoR, onCSV} {

@@ -1,4 +1,4 @@
--- Three shapes of CSV, of about the same size. The columns have the names that those of SoR get.
+-- Four shapes of CSV, of about the same size. The columns have the names that those of SoR get.
 COPY (SELECT i AS c0, below(i, 1, 100) AS c1, below(i, 2, 10000000) / 100 AS c2, below(i, 3, 2000) - 1000 AS c3,
 	zipf(i, 4, 1000000) AS c4, round(uniform(i, 5) * 360 - 180, 6) AS c5, seldom(i, 6, 0.95, below(i, 7, 50000), NULL) AS c6
 FROM range($size) r(i)) TO '$dir/narrow.csv';
@@ -15,3 +15,6 @@ COPY (SELECT i AS c0, 'team ' || below(i, 1, 40) AS c1, below(i, 2, 10000000) / 
 	slova(i, 26) AS c12, sentences(i, 30) AS c13, below(i, 35, 5) AS c14, word(i, 36) AS c15, sentences(i, 40) AS c16,
 	DATE '2018-01-01' + below(i, 45, 2500)::INT AS c17, words(i, 46) AS c18, sentences(i, 50) AS c19
 FROM range($size // 20) r(i)) TO '$dir/wide.csv';
+COPY (SELECT i AS c0, word(person, 1) || '.' || person || '@' || host(zipf(person, 2, 500)) AS c1, below(i, 2, 10000000) / 100 AS c2,
+	below(i, 3, 2000) - 1000 AS c3, address(zipf(i, 4, 2000), i) AS c4, md5((i // 3)::VARCHAR) AS c5, 'shop ' || zipf(i, 6, 5000) AS c6
+FROM (SELECT i, below(i, 7, 1 + $size // 25) AS person FROM range($size * 3 // 10) r(i))) TO '$dir/strings.csv';
