@@ -6266,7 +6266,7 @@ variant32_ascii:
 	RET
 
 // func sorBlocks(variant int, n int, dst *byte, src *byte, room int, first uint64) (length int, slots int, lines int, bad uint64, special uint64)
-// Requires: AVX, AVX2, AVX512BW, AVX512F, BMI, BMI2, PCLMULQDQ, POPCNT
+// Requires: AVX, AVX2, AVX512BW, AVX512F, AVX512VBMI2, BMI, PCLMULQDQ, POPCNT
 TEXT ·sorBlocks(SB), NOSPLIT, $0-88
 	MOVQ variant+0(FP), AX
 	CMPQ AX, $0x00000000
@@ -6277,11 +6277,11 @@ TEXT ·sorBlocks(SB), NOSPLIT, $0-88
 
 variant0:
 	XORQ         AX, AX
-	MOVQ         dst+16(FP), CX
-	MOVQ         src+24(FP), DX
-	MOVQ         $0x0000000000000000, BX
-	MOVQ         BX, lines+64(FP)
-	MOVQ         BX, special+80(FP)
+	MOVQ         src+24(FP), CX
+	MOVQ         $0x0000000000000000, DX
+	MOVQ         DX, lines+64(FP)
+	MOVQ         dst+16(FP), BX
+	MOVQ         DX, special+80(FP)
 	MOVQ         $0x0000000000000020, SI
 	VMOVQ        SI, X0
 	VPBROADCASTB X0, Y1
@@ -6305,12 +6305,12 @@ variant0:
 	MOVQ         $0x0000000000000000, R8
 	MOVQ         $0x0000000000000001, R9
 	MOVQ         room+32(FP), R10
-	LEAQ         (CX)(R10*8), R10
+	LEAQ         (BX)(R10*8), R10
 	MOVQ         R10, slots+56(FP)
 
 variant0_loop:
-	VMOVUPS    (DX)(AX*1), Y7
-	VMOVUPS    32(DX)(AX*1), Y8
+	VMOVUPS    (CX)(AX*1), Y7
+	VMOVUPS    32(CX)(AX*1), Y8
 	VPCMPEQB   Y3, Y7, Y0
 	VPMOVMSKB  Y0, R10
 	VPCMPEQB   Y3, Y8, Y0
@@ -6320,9 +6320,9 @@ variant0_loop:
 	VMOVQ      R10, X0
 	VPCLMULQDQ $0x00, pattern1<>+0(SB), X0, X0
 	VMOVQ      X0, R11
-	XORQ       BX, R11
-	MOVQ       R11, BX
-	SARQ       $0x3f, BX
+	XORQ       DX, R11
+	MOVQ       R11, DX
+	SARQ       $0x3f, DX
 	VPOR       Y1, Y7, Y0
 	VPCMPEQB   Y2, Y0, Y0
 	VPMOVMSKB  Y0, R12
@@ -6394,90 +6394,90 @@ variant0_loop:
 	IMULQ      pattern0<>+0(SB), R11
 	ADDQ       first+40(FP), R11
 	POPCNTQ    R10, R12
-	LEAQ       (CX)(R12*8), R12
+	LEAQ       (BX)(R12*8), R12
 	JEQ        variant0_written
 	TZCNTQ     R10, R14
 	IMULQ      pattern0<>+0(SB), R14
 	ADDQ       R11, R14
-	MOVQ       R14, (CX)
+	MOVQ       R14, (BX)
 	BLSRQ      R10, R10
 	TZCNTQ     R10, R14
 	IMULQ      pattern0<>+0(SB), R14
 	ADDQ       R11, R14
-	MOVQ       R14, 8(CX)
+	MOVQ       R14, 8(BX)
 	BLSRQ      R10, R10
 	TZCNTQ     R10, R14
 	IMULQ      pattern0<>+0(SB), R14
 	ADDQ       R11, R14
-	MOVQ       R14, 16(CX)
+	MOVQ       R14, 16(BX)
 	BLSRQ      R10, R10
 	TZCNTQ     R10, R14
 	IMULQ      pattern0<>+0(SB), R14
 	ADDQ       R11, R14
-	MOVQ       R14, 24(CX)
+	MOVQ       R14, 24(BX)
 	BLSRQ      R10, R10
 	TZCNTQ     R10, R14
 	IMULQ      pattern0<>+0(SB), R14
 	ADDQ       R11, R14
-	MOVQ       R14, 32(CX)
+	MOVQ       R14, 32(BX)
 	BLSRQ      R10, R10
 	TZCNTQ     R10, R14
 	IMULQ      pattern0<>+0(SB), R14
 	ADDQ       R11, R14
-	MOVQ       R14, 40(CX)
+	MOVQ       R14, 40(BX)
 	BLSRQ      R10, R10
 	TZCNTQ     R10, R14
 	IMULQ      pattern0<>+0(SB), R14
 	ADDQ       R11, R14
-	MOVQ       R14, 48(CX)
+	MOVQ       R14, 48(BX)
 	BLSRQ      R10, R10
 	TZCNTQ     R10, R14
 	IMULQ      pattern0<>+0(SB), R14
 	ADDQ       R11, R14
-	MOVQ       R14, 56(CX)
+	MOVQ       R14, 56(BX)
 	BLSRQ      R10, R10
 	JEQ        variant0_written
-	ADDQ       $0x40, CX
+	ADDQ       $0x40, BX
 
 variant0_more:
 	TZCNTQ R10, R14
 	IMULQ  pattern0<>+0(SB), R14
 	ADDQ   R11, R14
-	MOVQ   R14, (CX)
+	MOVQ   R14, (BX)
 	BLSRQ  R10, R10
 	TZCNTQ R10, R14
 	IMULQ  pattern0<>+0(SB), R14
 	ADDQ   R11, R14
-	MOVQ   R14, 8(CX)
+	MOVQ   R14, 8(BX)
 	BLSRQ  R10, R10
 	TZCNTQ R10, R14
 	IMULQ  pattern0<>+0(SB), R14
 	ADDQ   R11, R14
-	MOVQ   R14, 16(CX)
+	MOVQ   R14, 16(BX)
 	BLSRQ  R10, R10
 	TZCNTQ R10, R14
 	IMULQ  pattern0<>+0(SB), R14
 	ADDQ   R11, R14
-	MOVQ   R14, 24(CX)
+	MOVQ   R14, 24(BX)
 	BLSRQ  R10, R10
 	JEQ    variant0_written
-	ADDQ   $0x20, CX
+	ADDQ   $0x20, BX
 	JMP    variant0_more
 
 variant0_written:
-	MOVQ  R12, CX
+	MOVQ  R12, BX
 	ADDQ  $0x40, AX
 	TESTQ R13, R13
 	JNE   variant0_end
-	CMPQ  CX, slots+56(FP)
+	CMPQ  BX, slots+56(FP)
 	JHI   variant0_end
 	CMPQ  AX, n+8(FP)
 	JLT   variant0_loop
 
 variant0_end:
-	SUBQ dst+16(FP), CX
-	SHRQ $0x03, CX
-	MOVQ CX, slots+56(FP)
+	SUBQ dst+16(FP), BX
+	SHRQ $0x03, BX
+	MOVQ BX, slots+56(FP)
 	MOVQ AX, length+48(FP)
 	MOVQ R13, bad+72(FP)
 	VZEROUPPER
@@ -6485,174 +6485,136 @@ variant0_end:
 
 variant32:
 	XORQ         AX, AX
-	MOVQ         dst+16(FP), CX
-	MOVQ         src+24(FP), DX
-	MOVQ         $0x0000000000000000, BX
-	MOVQ         BX, lines+64(FP)
-	MOVQ         BX, special+80(FP)
+	MOVQ         src+24(FP), CX
+	MOVQ         $0x0000000000000000, DX
+	MOVQ         DX, lines+64(FP)
+	MOVQ         dst+16(FP), BX
+	MOVQ         DX, special+80(FP)
 	MOVQ         first+40(FP), SI
 	VMOVQ        SI, X0
 	VPBROADCASTQ X0, Z1
 	MOVQ         $0x0000000000000040, SI
 	VMOVQ        SI, X0
 	VPBROADCASTD X0, Z2
-	MOVQ         $0x0000000000000001, SI
-	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z3
-	MOVQ         $0x0000000000000002, SI
-	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z4
-	MOVQ         $0x0000000000000004, SI
-	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z5
-	MOVQ         $0x0000000000000008, SI
-	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z6
-	MOVQ         $0x0000000000000010, SI
-	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z7
-	MOVQ         $0x0000000000000020, SI
-	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z8
-	VPMOVZXBD    pattern2<>+0(SB), Z9
+	VMOVUPS      positions<>+0(SB), Z3
+	VPMOVZXBD    pattern2<>+0(SB), Z4
 	MOVQ         $0x0000000000000008, SI
 	VMOVQ        SI, X0
 	VPBROADCASTD X0, Z0
-	VPADDD       Z0, Z9, Z10
+	VPADDD       Z0, Z4, Z5
 	MOVQ         $0x0000000000000020, SI
 	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z11
+	VPBROADCASTB X0, Z6
 	MOVQ         $0x0000000000000065, SI
 	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z12
+	VPBROADCASTB X0, Z7
 	MOVQ         $0x0000000000000022, SI
 	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z13
+	VPBROADCASTB X0, Z8
 	MOVQ         $0x000000000000000a, SI
 	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z14
+	VPBROADCASTB X0, Z9
 	MOVQ         $0x000000000000003c, SI
 	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z15
+	VPBROADCASTB X0, Z10
 	MOVQ         $0x000000000000003e, SI
 	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z16
+	VPBROADCASTB X0, Z11
 	MOVQ         $0x0000000000000000, SI
 	MOVQ         $0x0000000000000000, DI
 	MOVQ         $0x0000000000000000, R8
 	MOVQ         $0x0000000000000001, R9
 	MOVQ         room+32(FP), R10
-	LEAQ         (CX)(R10*8), R10
+	LEAQ         (BX)(R10*8), R10
 	MOVQ         R10, slots+56(FP)
 
 variant32_loop:
-	VMOVUPS    (DX)(AX*1), Z17
-	VPCMPEQB   Z13, Z17, K1
-	KMOVQ      K1, R10
-	VMOVQ      R10, X0
-	VPCLMULQDQ $0x00, pattern1<>+0(SB), X0, X0
-	VMOVQ      X0, R11
-	XORQ       BX, R11
-	MOVQ       R11, BX
-	SARQ       $0x3f, BX
-	VPORQ      Z11, Z17, Z0
-	VPCMPEQB   Z12, Z0, K1
-	KMOVQ      K1, R12
-	ANDNQ      R12, R11, R12
-	ORQ        R12, special+80(FP)
-	VPCMPEQB   Z15, Z17, K1
-	KMOVQ      K1, R12
-	ANDNQ      R12, R11, R12
-	LEAQ       (SI)(R12*2), R13
-	MOVQ       R12, SI
-	SHRQ       $0x3f, SI
-	ANDNQ      R10, R13, R13
-	ANDQ       R11, R13
-	ANDNQ      R10, R11, R10
-	LEAQ       (DI)(R10*2), R14
-	MOVQ       R10, DI
-	SHRQ       $0x3f, DI
-	VPCMPEQB   Z16, Z17, K1
-	KMOVQ      K1, R10
-	ANDNQ      R10, R11, R10
-	ANDNQ      R14, R10, R14
-	ORQ        R14, R13
-	VPMINUB    Z11, Z17, Z0
-	VPCMPEQB   Z0, Z17, K1
-	KMOVQ      K1, R14
-	ANDNQ      R14, R11, R11
-	VPCMPEQB   Z14, Z17, K1
-	KMOVQ      K1, R14
-	POPCNTQ    R14, R15
-	ADDQ       R15, lines+64(FP)
-	ORQ        R14, R10
-	ORQ        R14, R11
-	XORQ       R11, R14
-	LEAQ       (R8)(R14*2), R15
-	MOVQ       R14, R8
-	SHRQ       $0x3f, R8
-	ANDQ       R12, R15
-	ORQ        R15, R13
-	ORQ        R11, R12
-	ORQ        R10, R11
-	LEAQ       (R9)(R11*2), R14
-	MOVQ       R11, R9
-	SHRQ       $0x3f, R9
-	XORQ       R14, R12
-	ORQ        R12, R13
-	MOVQ       pattern3<>+0(SB), R11
-	PEXTQ      R10, R11, R11
-	KMOVQ      R11, K1
-	VMOVDQU8.Z Z3, K1, Z0
-	MOVQ       pattern4<>+0(SB), R11
-	PEXTQ      R10, R11, R11
-	KMOVQ      R11, K1
-	VPADDB     Z4, Z0, K1, Z0
-	MOVQ       pattern5<>+0(SB), R11
-	PEXTQ      R10, R11, R11
-	KMOVQ      R11, K1
-	VPADDB     Z5, Z0, K1, Z0
-	MOVQ       pattern6<>+0(SB), R11
-	PEXTQ      R10, R11, R11
-	KMOVQ      R11, K1
-	VPADDB     Z6, Z0, K1, Z0
-	MOVQ       pattern7<>+0(SB), R11
-	PEXTQ      R10, R11, R11
-	KMOVQ      R11, K1
-	VPADDB     Z7, Z0, K1, Z0
-	MOVQ       pattern8<>+0(SB), R11
-	PEXTQ      R10, R11, R11
-	KMOVQ      R11, K1
-	VPADDB     Z8, Z0, K1, Z0
-	POPCNTQ    R10, R10
-	LEAQ       (CX)(R10*8), R10
+	VMOVUPS     (CX)(AX*1), Z12
+	VPCMPEQB    Z8, Z12, K1
+	KMOVQ       K1, R10
+	VMOVQ       R10, X0
+	VPCLMULQDQ  $0x00, pattern1<>+0(SB), X0, X0
+	VMOVQ       X0, R11
+	XORQ        DX, R11
+	MOVQ        R11, DX
+	SARQ        $0x3f, DX
+	VPORQ       Z6, Z12, Z0
+	VPCMPEQB    Z7, Z0, K1
+	KMOVQ       K1, R12
+	ANDNQ       R12, R11, R12
+	ORQ         R12, special+80(FP)
+	VPCMPEQB    Z10, Z12, K1
+	KMOVQ       K1, R12
+	ANDNQ       R12, R11, R12
+	LEAQ        (SI)(R12*2), R13
+	MOVQ        R12, SI
+	SHRQ        $0x3f, SI
+	ANDNQ       R10, R13, R13
+	ANDQ        R11, R13
+	ANDNQ       R10, R11, R10
+	LEAQ        (DI)(R10*2), R14
+	MOVQ        R10, DI
+	SHRQ        $0x3f, DI
+	VPCMPEQB    Z11, Z12, K1
+	KMOVQ       K1, R10
+	ANDNQ       R10, R11, R10
+	ANDNQ       R14, R10, R14
+	ORQ         R14, R13
+	VPMINUB     Z6, Z12, Z0
+	VPCMPEQB    Z0, Z12, K1
+	KMOVQ       K1, R14
+	ANDNQ       R14, R11, R11
+	VPCMPEQB    Z9, Z12, K1
+	KMOVQ       K1, R14
+	POPCNTQ     R14, R15
+	ADDQ        R15, lines+64(FP)
+	ORQ         R14, R10
+	ORQ         R14, R11
+	XORQ        R11, R14
+	LEAQ        (R8)(R14*2), R15
+	MOVQ        R14, R8
+	SHRQ        $0x3f, R8
+	ANDQ        R12, R15
+	ORQ         R15, R13
+	ORQ         R11, R12
+	ORQ         R10, R11
+	LEAQ        (R9)(R11*2), R14
+	MOVQ        R11, R9
+	SHRQ        $0x3f, R9
+	XORQ        R14, R12
+	ORQ         R12, R13
+	VMOVDQA64   Z3, Z0
+	KMOVQ       R10, K1
+	VPCOMPRESSB Z3, K1, Z0
+	POPCNTQ     R10, R10
+	LEAQ        (BX)(R10*8), R10
 
 variant32_more:
-	VPMOVZXBD X0, Z17
-	VPERMD    Z17, Z9, Z18
-	VPADDD    Z1, Z18, Z18
-	VMOVUPS   Z18, (CX)
-	VPERMD    Z17, Z10, Z17
-	VPADDD    Z1, Z17, Z17
-	VMOVUPS   Z17, 64(CX)
+	VPMOVZXBD X0, Z12
+	VPERMD    Z12, Z4, Z13
+	VPADDD    Z1, Z13, Z13
+	VMOVUPS   Z13, (BX)
+	VPERMD    Z12, Z5, Z12
+	VPADDD    Z1, Z12, Z12
+	VMOVUPS   Z12, 64(BX)
 	VALIGNQ   $0x02, Z0, Z0, Z0
-	ADDQ      $0x00000080, CX
-	CMPQ      CX, R10
+	ADDQ      $0x00000080, BX
+	CMPQ      BX, R10
 	JCS       variant32_more
-	MOVQ      R10, CX
+	MOVQ      R10, BX
 	VPADDD    Z2, Z1, Z1
 	ADDQ      $0x40, AX
 	TESTQ     R13, R13
 	JNE       variant32_end
-	CMPQ      CX, slots+56(FP)
+	CMPQ      BX, slots+56(FP)
 	JHI       variant32_end
 	CMPQ      AX, n+8(FP)
 	JLT       variant32_loop
 
 variant32_end:
-	SUBQ dst+16(FP), CX
-	SHRQ $0x03, CX
-	MOVQ CX, slots+56(FP)
+	SUBQ dst+16(FP), BX
+	SHRQ $0x03, BX
+	MOVQ BX, slots+56(FP)
 	MOVQ AX, length+48(FP)
 	MOVQ R13, bad+72(FP)
 	VZEROUPPER
@@ -6678,6 +6640,16 @@ DATA pattern1<>+48(SB)/8, $0xffffffffffffffff
 DATA pattern1<>+56(SB)/8, $0xffffffffffffffff
 GLOBL pattern1<>(SB), RODATA|NOPTR, $64
 
+DATA positions<>+0(SB)/8, $0x0706050403020100
+DATA positions<>+8(SB)/8, $0x0f0e0d0c0b0a0908
+DATA positions<>+16(SB)/8, $0x1716151413121110
+DATA positions<>+24(SB)/8, $0x1f1e1d1c1b1a1918
+DATA positions<>+32(SB)/8, $0x2726252423222120
+DATA positions<>+40(SB)/8, $0x2f2e2d2c2b2a2928
+DATA positions<>+48(SB)/8, $0x3736353433323130
+DATA positions<>+56(SB)/8, $0x3f3e3d3c3b3a3938
+GLOBL positions<>(SB), RODATA|NOPTR, $64
+
 DATA pattern2<>+0(SB)/8, $0x0303020201010000
 DATA pattern2<>+8(SB)/8, $0x0707060605050404
 DATA pattern2<>+16(SB)/8, $0x0303020201010000
@@ -6688,68 +6660,8 @@ DATA pattern2<>+48(SB)/8, $0x0303020201010000
 DATA pattern2<>+56(SB)/8, $0x0707060605050404
 GLOBL pattern2<>(SB), RODATA|NOPTR, $64
 
-DATA pattern3<>+0(SB)/8, $0xaaaaaaaaaaaaaaaa
-DATA pattern3<>+8(SB)/8, $0xaaaaaaaaaaaaaaaa
-DATA pattern3<>+16(SB)/8, $0xaaaaaaaaaaaaaaaa
-DATA pattern3<>+24(SB)/8, $0xaaaaaaaaaaaaaaaa
-DATA pattern3<>+32(SB)/8, $0xaaaaaaaaaaaaaaaa
-DATA pattern3<>+40(SB)/8, $0xaaaaaaaaaaaaaaaa
-DATA pattern3<>+48(SB)/8, $0xaaaaaaaaaaaaaaaa
-DATA pattern3<>+56(SB)/8, $0xaaaaaaaaaaaaaaaa
-GLOBL pattern3<>(SB), RODATA|NOPTR, $64
-
-DATA pattern4<>+0(SB)/8, $0xcccccccccccccccc
-DATA pattern4<>+8(SB)/8, $0xcccccccccccccccc
-DATA pattern4<>+16(SB)/8, $0xcccccccccccccccc
-DATA pattern4<>+24(SB)/8, $0xcccccccccccccccc
-DATA pattern4<>+32(SB)/8, $0xcccccccccccccccc
-DATA pattern4<>+40(SB)/8, $0xcccccccccccccccc
-DATA pattern4<>+48(SB)/8, $0xcccccccccccccccc
-DATA pattern4<>+56(SB)/8, $0xcccccccccccccccc
-GLOBL pattern4<>(SB), RODATA|NOPTR, $64
-
-DATA pattern5<>+0(SB)/8, $0xf0f0f0f0f0f0f0f0
-DATA pattern5<>+8(SB)/8, $0xf0f0f0f0f0f0f0f0
-DATA pattern5<>+16(SB)/8, $0xf0f0f0f0f0f0f0f0
-DATA pattern5<>+24(SB)/8, $0xf0f0f0f0f0f0f0f0
-DATA pattern5<>+32(SB)/8, $0xf0f0f0f0f0f0f0f0
-DATA pattern5<>+40(SB)/8, $0xf0f0f0f0f0f0f0f0
-DATA pattern5<>+48(SB)/8, $0xf0f0f0f0f0f0f0f0
-DATA pattern5<>+56(SB)/8, $0xf0f0f0f0f0f0f0f0
-GLOBL pattern5<>(SB), RODATA|NOPTR, $64
-
-DATA pattern6<>+0(SB)/8, $0xff00ff00ff00ff00
-DATA pattern6<>+8(SB)/8, $0xff00ff00ff00ff00
-DATA pattern6<>+16(SB)/8, $0xff00ff00ff00ff00
-DATA pattern6<>+24(SB)/8, $0xff00ff00ff00ff00
-DATA pattern6<>+32(SB)/8, $0xff00ff00ff00ff00
-DATA pattern6<>+40(SB)/8, $0xff00ff00ff00ff00
-DATA pattern6<>+48(SB)/8, $0xff00ff00ff00ff00
-DATA pattern6<>+56(SB)/8, $0xff00ff00ff00ff00
-GLOBL pattern6<>(SB), RODATA|NOPTR, $64
-
-DATA pattern7<>+0(SB)/8, $0xffff0000ffff0000
-DATA pattern7<>+8(SB)/8, $0xffff0000ffff0000
-DATA pattern7<>+16(SB)/8, $0xffff0000ffff0000
-DATA pattern7<>+24(SB)/8, $0xffff0000ffff0000
-DATA pattern7<>+32(SB)/8, $0xffff0000ffff0000
-DATA pattern7<>+40(SB)/8, $0xffff0000ffff0000
-DATA pattern7<>+48(SB)/8, $0xffff0000ffff0000
-DATA pattern7<>+56(SB)/8, $0xffff0000ffff0000
-GLOBL pattern7<>(SB), RODATA|NOPTR, $64
-
-DATA pattern8<>+0(SB)/8, $0xffffffff00000000
-DATA pattern8<>+8(SB)/8, $0xffffffff00000000
-DATA pattern8<>+16(SB)/8, $0xffffffff00000000
-DATA pattern8<>+24(SB)/8, $0xffffffff00000000
-DATA pattern8<>+32(SB)/8, $0xffffffff00000000
-DATA pattern8<>+40(SB)/8, $0xffffffff00000000
-DATA pattern8<>+48(SB)/8, $0xffffffff00000000
-DATA pattern8<>+56(SB)/8, $0xffffffff00000000
-GLOBL pattern8<>(SB), RODATA|NOPTR, $64
-
 // func csvBlocks(variant int, n int, dst *byte, src *byte, room int, first uint64, delimiter uint64) (length int, slots int, lines int, bad uint64, special uint64)
-// Requires: AVX, AVX2, AVX512BW, AVX512F, BMI, BMI2, PCLMULQDQ, POPCNT
+// Requires: AVX, AVX2, AVX512BW, AVX512F, AVX512VBMI2, BMI, PCLMULQDQ, POPCNT
 TEXT ·csvBlocks(SB), NOSPLIT, $0-96
 	MOVQ variant+0(FP), AX
 	CMPQ AX, $0x00000000
@@ -6760,11 +6672,11 @@ TEXT ·csvBlocks(SB), NOSPLIT, $0-96
 
 variant0:
 	XORQ         AX, AX
-	MOVQ         dst+16(FP), CX
-	MOVQ         src+24(FP), DX
-	MOVQ         $0x0000000000000000, BX
-	MOVQ         BX, lines+72(FP)
-	MOVQ         BX, special+88(FP)
+	MOVQ         src+24(FP), CX
+	MOVQ         $0x0000000000000000, DX
+	MOVQ         DX, lines+72(FP)
+	MOVQ         dst+16(FP), BX
+	MOVQ         DX, special+88(FP)
 	MOVQ         delimiter+48(FP), SI
 	VMOVQ        SI, X0
 	VPBROADCASTB X0, Y1
@@ -6781,12 +6693,12 @@ variant0:
 	MOVQ         $0x0000000000000000, DI
 	MOVQ         $0x0000000000000001, R8
 	MOVQ         room+32(FP), R9
-	LEAQ         (CX)(R9*8), R9
+	LEAQ         (BX)(R9*8), R9
 	MOVQ         R9, slots+64(FP)
 
 variant0_loop:
-	VMOVUPS    (DX)(AX*1), Y5
-	VMOVUPS    32(DX)(AX*1), Y6
+	VMOVUPS    (CX)(AX*1), Y5
+	VMOVUPS    32(CX)(AX*1), Y6
 	VPCMPEQB   Y2, Y5, Y0
 	VPMOVMSKB  Y0, R9
 	VPCMPEQB   Y2, Y6, Y0
@@ -6796,9 +6708,9 @@ variant0_loop:
 	VMOVQ      R9, X0
 	VPCLMULQDQ $0x00, pattern1<>+0(SB), X0, X0
 	VMOVQ      X0, R10
-	XORQ       BX, R10
-	MOVQ       R10, BX
-	SARQ       $0x3f, BX
+	XORQ       DX, R10
+	MOVQ       R10, DX
+	SARQ       $0x3f, DX
 	VPCMPEQB   Y3, Y5, Y0
 	VPMOVMSKB  Y0, R11
 	VPCMPEQB   Y3, Y6, Y0
@@ -6846,90 +6758,90 @@ variant0_loop:
 	IMULQ      pattern0<>+0(SB), R9
 	ADDQ       first+40(FP), R9
 	POPCNTQ    R11, R10
-	LEAQ       (CX)(R10*8), R10
+	LEAQ       (BX)(R10*8), R10
 	JEQ        variant0_written
 	TZCNTQ     R11, R12
 	IMULQ      pattern0<>+0(SB), R12
 	ADDQ       R9, R12
-	MOVQ       R12, (CX)
+	MOVQ       R12, (BX)
 	BLSRQ      R11, R11
 	TZCNTQ     R11, R12
 	IMULQ      pattern0<>+0(SB), R12
 	ADDQ       R9, R12
-	MOVQ       R12, 8(CX)
+	MOVQ       R12, 8(BX)
 	BLSRQ      R11, R11
 	TZCNTQ     R11, R12
 	IMULQ      pattern0<>+0(SB), R12
 	ADDQ       R9, R12
-	MOVQ       R12, 16(CX)
+	MOVQ       R12, 16(BX)
 	BLSRQ      R11, R11
 	TZCNTQ     R11, R12
 	IMULQ      pattern0<>+0(SB), R12
 	ADDQ       R9, R12
-	MOVQ       R12, 24(CX)
+	MOVQ       R12, 24(BX)
 	BLSRQ      R11, R11
 	TZCNTQ     R11, R12
 	IMULQ      pattern0<>+0(SB), R12
 	ADDQ       R9, R12
-	MOVQ       R12, 32(CX)
+	MOVQ       R12, 32(BX)
 	BLSRQ      R11, R11
 	TZCNTQ     R11, R12
 	IMULQ      pattern0<>+0(SB), R12
 	ADDQ       R9, R12
-	MOVQ       R12, 40(CX)
+	MOVQ       R12, 40(BX)
 	BLSRQ      R11, R11
 	TZCNTQ     R11, R12
 	IMULQ      pattern0<>+0(SB), R12
 	ADDQ       R9, R12
-	MOVQ       R12, 48(CX)
+	MOVQ       R12, 48(BX)
 	BLSRQ      R11, R11
 	TZCNTQ     R11, R12
 	IMULQ      pattern0<>+0(SB), R12
 	ADDQ       R9, R12
-	MOVQ       R12, 56(CX)
+	MOVQ       R12, 56(BX)
 	BLSRQ      R11, R11
 	JEQ        variant0_written
-	ADDQ       $0x40, CX
+	ADDQ       $0x40, BX
 
 variant0_more:
 	TZCNTQ R11, R12
 	IMULQ  pattern0<>+0(SB), R12
 	ADDQ   R9, R12
-	MOVQ   R12, (CX)
+	MOVQ   R12, (BX)
 	BLSRQ  R11, R11
 	TZCNTQ R11, R12
 	IMULQ  pattern0<>+0(SB), R12
 	ADDQ   R9, R12
-	MOVQ   R12, 8(CX)
+	MOVQ   R12, 8(BX)
 	BLSRQ  R11, R11
 	TZCNTQ R11, R12
 	IMULQ  pattern0<>+0(SB), R12
 	ADDQ   R9, R12
-	MOVQ   R12, 16(CX)
+	MOVQ   R12, 16(BX)
 	BLSRQ  R11, R11
 	TZCNTQ R11, R12
 	IMULQ  pattern0<>+0(SB), R12
 	ADDQ   R9, R12
-	MOVQ   R12, 24(CX)
+	MOVQ   R12, 24(BX)
 	BLSRQ  R11, R11
 	JEQ    variant0_written
-	ADDQ   $0x20, CX
+	ADDQ   $0x20, BX
 	JMP    variant0_more
 
 variant0_written:
-	MOVQ  R10, CX
+	MOVQ  R10, BX
 	ADDQ  $0x40, AX
 	TESTQ R13, R13
 	JNE   variant0_end
-	CMPQ  CX, slots+64(FP)
+	CMPQ  BX, slots+64(FP)
 	JHI   variant0_end
 	CMPQ  AX, n+8(FP)
 	JLT   variant0_loop
 
 variant0_end:
-	SUBQ dst+16(FP), CX
-	SHRQ $0x03, CX
-	MOVQ CX, slots+64(FP)
+	SUBQ dst+16(FP), BX
+	SHRQ $0x03, BX
+	MOVQ BX, slots+64(FP)
 	MOVQ AX, length+56(FP)
 	MOVQ R13, bad+80(FP)
 	VZEROUPPER
@@ -6937,155 +6849,647 @@ variant0_end:
 
 variant32:
 	XORQ         AX, AX
-	MOVQ         dst+16(FP), CX
-	MOVQ         src+24(FP), DX
-	MOVQ         $0x0000000000000000, BX
-	MOVQ         BX, lines+72(FP)
-	MOVQ         BX, special+88(FP)
+	MOVQ         src+24(FP), CX
+	MOVQ         $0x0000000000000000, DX
+	MOVQ         DX, lines+72(FP)
+	MOVQ         dst+16(FP), BX
+	MOVQ         DX, special+88(FP)
 	MOVQ         first+40(FP), SI
 	VMOVQ        SI, X0
 	VPBROADCASTQ X0, Z1
 	MOVQ         $0x0000000000000040, SI
 	VMOVQ        SI, X0
 	VPBROADCASTD X0, Z2
-	MOVQ         $0x0000000000000001, SI
-	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z3
-	MOVQ         $0x0000000000000002, SI
-	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z4
-	MOVQ         $0x0000000000000004, SI
-	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z5
-	MOVQ         $0x0000000000000008, SI
-	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z6
-	MOVQ         $0x0000000000000010, SI
-	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z7
-	MOVQ         $0x0000000000000020, SI
-	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z8
-	VPMOVZXBD    pattern2<>+0(SB), Z9
+	VMOVUPS      positions<>+0(SB), Z3
+	VPMOVZXBD    pattern2<>+0(SB), Z4
 	MOVQ         $0x0000000000000008, SI
 	VMOVQ        SI, X0
 	VPBROADCASTD X0, Z0
-	VPADDD       Z0, Z9, Z10
+	VPADDD       Z0, Z4, Z5
 	MOVQ         delimiter+48(FP), SI
 	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z11
+	VPBROADCASTB X0, Z6
 	MOVQ         $0x0000000000000022, SI
 	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z12
+	VPBROADCASTB X0, Z7
 	MOVQ         $0x000000000000000a, SI
 	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z13
+	VPBROADCASTB X0, Z8
 	MOVQ         $0x000000000000000d, SI
 	VMOVQ        SI, X0
-	VPBROADCASTB X0, Z14
+	VPBROADCASTB X0, Z9
 	MOVQ         $0x0000000000000000, SI
 	MOVQ         $0x0000000000000000, DI
 	MOVQ         $0x0000000000000001, R8
 	MOVQ         room+32(FP), R9
-	LEAQ         (CX)(R9*8), R9
+	LEAQ         (BX)(R9*8), R9
 	MOVQ         R9, slots+64(FP)
 
 variant32_loop:
-	VMOVUPS    (DX)(AX*1), Z15
-	VPCMPEQB   Z12, Z15, K1
-	KMOVQ      K1, R9
-	VMOVQ      R9, X0
-	VPCLMULQDQ $0x00, pattern1<>+0(SB), X0, X0
-	VMOVQ      X0, R10
-	XORQ       BX, R10
-	MOVQ       R10, BX
-	SARQ       $0x3f, BX
-	VPCMPEQB   Z13, Z15, K1
-	KMOVQ      K1, R11
-	POPCNTQ    R11, R12
-	ADDQ       R12, lines+72(FP)
-	VPCMPEQB   Z14, Z15, K1
-	KMOVQ      K1, R12
-	ANDNQ      R12, R10, R12
-	LEAQ       (DI)(R12*2), R13
-	MOVQ       R12, DI
-	SHRQ       $0x3f, DI
-	ANDNQ      R13, R11, R13
-	VPCMPEQB   Z11, Z15, K1
-	KMOVQ      K1, R14
-	ORQ        R14, R11
-	ANDNQ      R11, R10, R11
-	ANDNQ      R9, R10, R14
-	LEAQ       (SI)(R14*2), R15
-	MOVQ       R14, SI
-	SHRQ       $0x3f, SI
-	ANDQ       R9, R10
-	ORQ        R11, R9
-	ORQ        R9, R12
-	ANDNQ      R15, R12, R12
-	ORQ        R12, R13
-	ANDQ       R10, R15
-	ORQ        R15, special+88(FP)
-	LEAQ       (R8)(R9*2), R12
-	MOVQ       R9, R8
-	SHRQ       $0x3f, R8
-	ANDNQ      R10, R12, R9
-	ORQ        R9, R13
-	MOVQ       pattern3<>+0(SB), R9
-	PEXTQ      R11, R9, R9
-	KMOVQ      R9, K1
-	VMOVDQU8.Z Z3, K1, Z0
-	MOVQ       pattern4<>+0(SB), R9
-	PEXTQ      R11, R9, R9
-	KMOVQ      R9, K1
-	VPADDB     Z4, Z0, K1, Z0
-	MOVQ       pattern5<>+0(SB), R9
-	PEXTQ      R11, R9, R9
-	KMOVQ      R9, K1
-	VPADDB     Z5, Z0, K1, Z0
-	MOVQ       pattern6<>+0(SB), R9
-	PEXTQ      R11, R9, R9
-	KMOVQ      R9, K1
-	VPADDB     Z6, Z0, K1, Z0
-	MOVQ       pattern7<>+0(SB), R9
-	PEXTQ      R11, R9, R9
-	KMOVQ      R9, K1
-	VPADDB     Z7, Z0, K1, Z0
-	MOVQ       pattern8<>+0(SB), R9
-	PEXTQ      R11, R9, R9
-	KMOVQ      R9, K1
-	VPADDB     Z8, Z0, K1, Z0
-	POPCNTQ    R11, R9
-	LEAQ       (CX)(R9*8), R9
+	VMOVUPS     (CX)(AX*1), Z10
+	VPCMPEQB    Z7, Z10, K1
+	KMOVQ       K1, R9
+	VMOVQ       R9, X0
+	VPCLMULQDQ  $0x00, pattern1<>+0(SB), X0, X0
+	VMOVQ       X0, R10
+	XORQ        DX, R10
+	MOVQ        R10, DX
+	SARQ        $0x3f, DX
+	VPCMPEQB    Z8, Z10, K1
+	KMOVQ       K1, R11
+	POPCNTQ     R11, R12
+	ADDQ        R12, lines+72(FP)
+	VPCMPEQB    Z9, Z10, K1
+	KMOVQ       K1, R12
+	ANDNQ       R12, R10, R12
+	LEAQ        (DI)(R12*2), R13
+	MOVQ        R12, DI
+	SHRQ        $0x3f, DI
+	ANDNQ       R13, R11, R13
+	VPCMPEQB    Z6, Z10, K1
+	KMOVQ       K1, R14
+	ORQ         R14, R11
+	ANDNQ       R11, R10, R11
+	ANDNQ       R9, R10, R14
+	LEAQ        (SI)(R14*2), R15
+	MOVQ        R14, SI
+	SHRQ        $0x3f, SI
+	ANDQ        R9, R10
+	ORQ         R11, R9
+	ORQ         R9, R12
+	ANDNQ       R15, R12, R12
+	ORQ         R12, R13
+	ANDQ        R10, R15
+	ORQ         R15, special+88(FP)
+	LEAQ        (R8)(R9*2), R12
+	MOVQ        R9, R8
+	SHRQ        $0x3f, R8
+	ANDNQ       R10, R12, R9
+	ORQ         R9, R13
+	VMOVDQA64   Z3, Z0
+	KMOVQ       R11, K1
+	VPCOMPRESSB Z3, K1, Z0
+	POPCNTQ     R11, R9
+	LEAQ        (BX)(R9*8), R9
 
 variant32_more:
-	VPMOVZXBD X0, Z15
-	VPERMD    Z15, Z9, Z16
-	VPADDD    Z1, Z16, Z16
-	VMOVUPS   Z16, (CX)
-	VPERMD    Z15, Z10, Z15
-	VPADDD    Z1, Z15, Z15
-	VMOVUPS   Z15, 64(CX)
+	VPMOVZXBD X0, Z10
+	VPERMD    Z10, Z4, Z11
+	VPADDD    Z1, Z11, Z11
+	VMOVUPS   Z11, (BX)
+	VPERMD    Z10, Z5, Z10
+	VPADDD    Z1, Z10, Z10
+	VMOVUPS   Z10, 64(BX)
 	VALIGNQ   $0x02, Z0, Z0, Z0
-	ADDQ      $0x00000080, CX
-	CMPQ      CX, R9
+	ADDQ      $0x00000080, BX
+	CMPQ      BX, R9
 	JCS       variant32_more
-	MOVQ      R9, CX
+	MOVQ      R9, BX
 	VPADDD    Z2, Z1, Z1
 	ADDQ      $0x40, AX
 	TESTQ     R13, R13
 	JNE       variant32_end
-	CMPQ      CX, slots+64(FP)
+	CMPQ      BX, slots+64(FP)
 	JHI       variant32_end
 	CMPQ      AX, n+8(FP)
 	JLT       variant32_loop
 
 variant32_end:
-	SUBQ dst+16(FP), CX
-	SHRQ $0x03, CX
-	MOVQ CX, slots+64(FP)
+	SUBQ dst+16(FP), BX
+	SHRQ $0x03, BX
+	MOVQ BX, slots+64(FP)
 	MOVQ AX, length+56(FP)
 	MOVQ R13, bad+80(FP)
+	VZEROUPPER
+	RET
+
+// func countSoRBlocks(variant int, n int, src *byte, phases *byte) (length int, lines int)
+// Requires: AVX, AVX2, AVX512BW, AVX512F, BMI, BMI2, PCLMULQDQ, POPCNT
+TEXT ·countSoRBlocks(SB), NOSPLIT, $0-48
+	MOVQ variant+0(FP), AX
+	CMPQ AX, $0x00000000
+	JEQ  variant0
+	CMPQ AX, $0x00000020
+	JEQ  variant32
+	UD2
+
+variant0:
+	XORQ         AX, AX
+	MOVQ         src+16(FP), CX
+	MOVQ         $0x0000000000000000, DX
+	MOVQ         DX, lines+40(FP)
+	MOVQ         $0x0000000000000020, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Y1
+	MOVQ         $0x0000000000000065, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Y2
+	MOVQ         $0x0000000000000039, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Y3
+	MOVQ         $0x0000000000000022, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Y4
+	MOVQ         $0x000000000000000a, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Y5
+	MOVQ         $0x000000000000000d, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Y6
+	MOVQ         $0x000000000000003c, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Y7
+	MOVQ         $0x000000000000003e, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Y8
+	MOVQ         $0x0000000000000000, BX
+	MOVQ         $0x0000000000000000, SI
+	MOVQ         $0x0000000000000001, DI
+	MOVQ         $0x0000000000000000, R8
+
+variant0_loop:
+	VMOVUPS    1(CX)(AX*1), Y0
+	VMOVUPS    33(CX)(AX*1), Y9
+	VPOR       Y1, Y0, Y10
+	VPCMPEQB   Y2, Y10, Y10
+	VPMOVMSKB  Y10, R9
+	VPOR       Y1, Y9, Y10
+	VPCMPEQB   Y2, Y10, Y10
+	VPMOVMSKB  Y10, R10
+	SHLQ       $0x20, R10
+	ORQ        R10, R9
+	VPCMPEQB   Y5, Y0, Y0
+	VPMOVMSKB  Y0, R10
+	VPCMPEQB   Y5, Y9, Y0
+	VPMOVMSKB  Y0, R11
+	SHLQ       $0x20, R11
+	ORQ        R11, R10
+	VMOVUPS    (CX)(AX*1), Y9
+	VMOVUPS    32(CX)(AX*1), Y10
+	VPMINUB    Y3, Y9, Y0
+	VPCMPEQB   Y0, Y9, Y0
+	VPMOVMSKB  Y0, R11
+	VPMINUB    Y3, Y10, Y0
+	VPCMPEQB   Y0, Y10, Y0
+	VPMOVMSKB  Y0, R12
+	SHLQ       $0x20, R12
+	ORQ        R12, R11
+	CMPQ       R11, $-1
+	JEQ        variant0_end
+	ANDQ       R11, R9
+	VPMINUB    Y1, Y9, Y0
+	VPCMPEQB   Y0, Y9, Y0
+	VPMOVMSKB  Y0, R11
+	VPMINUB    Y1, Y10, Y0
+	VPCMPEQB   Y0, Y10, Y0
+	VPMOVMSKB  Y0, R12
+	SHLQ       $0x20, R12
+	ORQ        R12, R11
+	ORQ        R11, R9
+	VPCMPEQB   Y6, Y9, Y0
+	VPMOVMSKB  Y0, R11
+	VPCMPEQB   Y6, Y10, Y0
+	VPMOVMSKB  Y0, R12
+	SHLQ       $0x20, R12
+	ORQ        R12, R11
+	ANDNQ      R11, R10, R10
+	VPCMPEQB   Y5, Y9, Y0
+	VPMOVMSKB  Y0, R12
+	VPCMPEQB   Y5, Y10, Y0
+	VPMOVMSKB  Y0, R13
+	SHLQ       $0x20, R13
+	ORQ        R13, R12
+	ORQ        R12, R11
+	ANDNQ      R9, R11, R9
+	VPCMPEQB   Y4, Y9, Y0
+	VPMOVMSKB  Y0, R12
+	VPCMPEQB   Y4, Y10, Y0
+	VPMOVMSKB  Y0, R13
+	SHLQ       $0x20, R13
+	ORQ        R13, R12
+	VMOVQ      R12, X0
+	VPCLMULQDQ $0x00, pattern1<>+0(SB), X0, X0
+	VMOVQ      X0, R13
+	XORQ       DX, R13
+	MOVQ       R13, DX
+	SARQ       $0x3f, DX
+	ANDNQ      R9, R13, R9
+	ORQ        R9, R10
+	VPCMPEQB   Y7, Y9, Y0
+	VPMOVMSKB  Y0, R9
+	VPCMPEQB   Y7, Y10, Y0
+	VPMOVMSKB  Y0, R14
+	SHLQ       $0x20, R14
+	ORQ        R14, R9
+	ANDNQ      R9, R13, R9
+	LEAQ       (BX)(R9*2), R14
+	MOVQ       R9, BX
+	SHRQ       $0x3f, BX
+	ANDNQ      R12, R14, R14
+	ANDQ       R13, R14
+	ORQ        R14, R10
+	ORQ        R11, R9
+	ANDNQ      R12, R13, R12
+	LEAQ       (SI)(R12*2), R14
+	MOVQ       R12, SI
+	SHRQ       $0x3f, SI
+	VPCMPEQB   Y8, Y9, Y0
+	VPMOVMSKB  Y0, R12
+	VPCMPEQB   Y8, Y10, Y0
+	VPMOVMSKB  Y0, R15
+	SHLQ       $0x20, R15
+	ORQ        R15, R12
+	ANDNQ      R12, R13, R12
+	ANDNQ      R14, R12, R13
+	ORQ        R13, R10
+	ORQ        R12, R11
+	LEAQ       (DI)(R11*2), R13
+	MOVQ       R11, DI
+	SHRQ       $0x3f, DI
+	XORQ       R13, R9
+	ORQ        R9, R10
+	VPCMPEQB   Y5, Y9, Y0
+	VPMOVMSKB  Y0, R9
+	VPCMPEQB   Y5, Y10, Y0
+	VPMOVMSKB  Y0, R11
+	SHLQ       $0x20, R11
+	ORQ        R11, R9
+	ORQ        R9, R12
+	MOVQ       phases+24(FP), R11
+	PEXTQ      R12, R9, R13
+	POPCNTQ    R12, R12
+	BZHIQ      R12, (R11)(R8*8), R14
+	XORQ       R13, R14
+	ORQ        R14, R10
+	JNE        variant0_end
+	MOVQ       8(R11)(R8*8), R8
+	LEAQ       (R8)(R12*2), R8
+	POPCNTQ    R9, R9
+	ADDQ       R9, lines+40(FP)
+	ADDQ       $0x40, AX
+	CMPQ       AX, n+8(FP)
+	JLT        variant0_loop
+
+variant0_end:
+	MOVQ AX, length+32(FP)
+	VZEROUPPER
+	RET
+
+variant32:
+	XORQ         AX, AX
+	MOVQ         src+16(FP), CX
+	MOVQ         $0x0000000000000000, DX
+	MOVQ         DX, lines+40(FP)
+	MOVQ         $0x0000000000000020, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Z1
+	MOVQ         $0x0000000000000065, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Z2
+	MOVQ         $0x0000000000000039, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Z3
+	MOVQ         $0x0000000000000022, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Z4
+	MOVQ         $0x000000000000000a, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Z5
+	MOVQ         $0x000000000000000d, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Z6
+	MOVQ         $0x000000000000003c, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Z7
+	MOVQ         $0x000000000000003e, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Z8
+	MOVQ         $0x0000000000000000, BX
+	MOVQ         $0x0000000000000000, SI
+	MOVQ         $0x0000000000000001, DI
+	MOVQ         $0x0000000000000000, R8
+
+variant32_loop:
+	VMOVUPS    1(CX)(AX*1), Z0
+	VPORQ      Z1, Z0, Z9
+	VPCMPEQB   Z2, Z9, K1
+	KMOVQ      K1, R9
+	VPCMPEQB   Z5, Z0, K1
+	KMOVQ      K1, R10
+	VMOVUPS    (CX)(AX*1), Z9
+	VPMINUB    Z3, Z9, Z0
+	VPCMPEQB   Z0, Z9, K1
+	KMOVQ      K1, R11
+	CMPQ       R11, $-1
+	JEQ        variant32_end
+	ANDQ       R11, R9
+	VPMINUB    Z1, Z9, Z0
+	VPCMPEQB   Z0, Z9, K1
+	KMOVQ      K1, R11
+	ORQ        R11, R9
+	VPCMPEQB   Z6, Z9, K1
+	KMOVQ      K1, R11
+	ANDNQ      R11, R10, R10
+	VPCMPEQB   Z5, Z9, K1
+	KMOVQ      K1, R12
+	ORQ        R12, R11
+	ANDNQ      R9, R11, R9
+	VPCMPEQB   Z4, Z9, K1
+	KMOVQ      K1, R12
+	VMOVQ      R12, X0
+	VPCLMULQDQ $0x00, pattern1<>+0(SB), X0, X0
+	VMOVQ      X0, R13
+	XORQ       DX, R13
+	MOVQ       R13, DX
+	SARQ       $0x3f, DX
+	ANDNQ      R9, R13, R9
+	ORQ        R9, R10
+	VPCMPEQB   Z7, Z9, K1
+	KMOVQ      K1, R9
+	ANDNQ      R9, R13, R9
+	LEAQ       (BX)(R9*2), R14
+	MOVQ       R9, BX
+	SHRQ       $0x3f, BX
+	ANDNQ      R12, R14, R14
+	ANDQ       R13, R14
+	ORQ        R14, R10
+	ORQ        R11, R9
+	ANDNQ      R12, R13, R12
+	LEAQ       (SI)(R12*2), R14
+	MOVQ       R12, SI
+	SHRQ       $0x3f, SI
+	VPCMPEQB   Z8, Z9, K1
+	KMOVQ      K1, R12
+	ANDNQ      R12, R13, R12
+	ANDNQ      R14, R12, R13
+	ORQ        R13, R10
+	ORQ        R12, R11
+	LEAQ       (DI)(R11*2), R13
+	MOVQ       R11, DI
+	SHRQ       $0x3f, DI
+	XORQ       R13, R9
+	ORQ        R9, R10
+	VPCMPEQB   Z5, Z9, K1
+	KMOVQ      K1, R9
+	ORQ        R9, R12
+	MOVQ       phases+24(FP), R11
+	PEXTQ      R12, R9, R13
+	POPCNTQ    R12, R12
+	BZHIQ      R12, (R11)(R8*8), R14
+	XORQ       R13, R14
+	ORQ        R14, R10
+	JNE        variant32_end
+	MOVQ       8(R11)(R8*8), R8
+	LEAQ       (R8)(R12*2), R8
+	POPCNTQ    R9, R9
+	ADDQ       R9, lines+40(FP)
+	ADDQ       $0x40, AX
+	CMPQ       AX, n+8(FP)
+	JLT        variant32_loop
+
+variant32_end:
+	MOVQ AX, length+32(FP)
+	VZEROUPPER
+	RET
+
+// func countCSVBlocks(variant int, n int, src *byte, phases *byte, delimiter uint64, first uint64, last uint64, distance int) (length int, lines int)
+// Requires: AVX, AVX2, AVX512BW, AVX512F, BMI, BMI2, PCLMULQDQ, POPCNT
+TEXT ·countCSVBlocks(SB), NOSPLIT, $0-80
+	MOVQ variant+0(FP), AX
+	CMPQ AX, $0x00000000
+	JEQ  variant0
+	CMPQ AX, $0x00000020
+	JEQ  variant32
+	UD2
+
+variant0:
+	XORQ         AX, AX
+	MOVQ         src+16(FP), CX
+	MOVQ         $0x0000000000000000, DX
+	MOVQ         DX, lines+72(FP)
+	MOVQ         delimiter+32(FP), BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Y1
+	MOVQ         $0x0000000000000022, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Y2
+	MOVQ         $0x000000000000000a, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Y3
+	MOVQ         $0x000000000000000d, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Y4
+	MOVQ         first+40(FP), BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Y5
+	MOVQ         last+48(FP), BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Y6
+	MOVQ         distance+56(FP), BX
+	ADDQ         CX, BX
+	MOVQ         $0x0000000000000000, SI
+	MOVQ         $0x0000000000000001, DI
+	MOVQ         $0x0000000000000000, R8
+
+variant0_loop:
+	VMOVUPS    1(BX)(AX*1), Y0
+	VMOVUPS    33(BX)(AX*1), Y7
+	VPCMPEQB   Y6, Y0, Y0
+	VPMOVMSKB  Y0, R9
+	VPCMPEQB   Y6, Y7, Y0
+	VPMOVMSKB  Y0, R10
+	SHLQ       $0x20, R10
+	ORQ        R10, R9
+	VMOVUPS    1(CX)(AX*1), Y0
+	VMOVUPS    33(CX)(AX*1), Y7
+	VPCMPEQB   Y5, Y0, Y8
+	VPMOVMSKB  Y8, R10
+	VPCMPEQB   Y5, Y7, Y8
+	VPMOVMSKB  Y8, R11
+	SHLQ       $0x20, R11
+	ORQ        R11, R10
+	ANDQ       R10, R9
+	VPCMPEQB   Y3, Y0, Y0
+	VPMOVMSKB  Y0, R10
+	VPCMPEQB   Y3, Y7, Y0
+	VPMOVMSKB  Y0, R11
+	SHLQ       $0x20, R11
+	ORQ        R11, R10
+	VMOVUPS    (CX)(AX*1), Y7
+	VMOVUPS    32(CX)(AX*1), Y8
+	VPCMPEQB   Y3, Y7, Y0
+	VPMOVMSKB  Y0, R11
+	VPCMPEQB   Y3, Y8, Y0
+	VPMOVMSKB  Y0, R12
+	SHLQ       $0x20, R12
+	ORQ        R12, R11
+	ANDQ       R11, R9
+	VPCMPEQB   Y4, Y7, Y0
+	VPMOVMSKB  Y0, R12
+	VPCMPEQB   Y4, Y8, Y0
+	VPMOVMSKB  Y0, R13
+	SHLQ       $0x20, R13
+	ORQ        R13, R12
+	ANDNQ      R12, R10, R10
+	ORQ        R10, R9
+	VPCMPEQB   Y2, Y7, Y0
+	VPMOVMSKB  Y0, R10
+	VPCMPEQB   Y2, Y8, Y0
+	VPMOVMSKB  Y0, R12
+	SHLQ       $0x20, R12
+	ORQ        R12, R10
+	VMOVQ      R10, X0
+	VPCLMULQDQ $0x00, pattern1<>+0(SB), X0, X0
+	VMOVQ      X0, R12
+	XORQ       DX, R12
+	MOVQ       R12, DX
+	SARQ       $0x3f, DX
+	TESTQ      R12, R11
+	JNE        variant0_end
+	VPCMPEQB   Y1, Y7, Y0
+	VPMOVMSKB  Y0, R13
+	VPCMPEQB   Y1, Y8, Y0
+	VPMOVMSKB  Y0, R14
+	SHLQ       $0x20, R14
+	ORQ        R14, R13
+	ANDNQ      R13, R12, R13
+	ORQ        R11, R13
+	ANDQ       R10, R12
+	XORQ       R12, R10
+	LEAQ       (SI)(R10*2), R14
+	MOVQ       R10, SI
+	SHRQ       $0x3f, SI
+	ORQ        R12, R10
+	ORQ        R13, R10
+	ANDNQ      R14, R10, R14
+	LEAQ       (DI)(R10*2), R15
+	MOVQ       R10, DI
+	SHRQ       $0x3f, DI
+	ANDNQ      R12, R15, R10
+	ORQ        R10, R9
+	VPCMPEQB   Y4, Y7, Y0
+	VPMOVMSKB  Y0, R10
+	VPCMPEQB   Y4, Y8, Y0
+	VPMOVMSKB  Y0, R12
+	SHLQ       $0x20, R12
+	ORQ        R12, R10
+	ANDNQ      R14, R10, R10
+	ORQ        R10, R9
+	MOVQ       phases+24(FP), R10
+	PEXTQ      R13, R11, R12
+	POPCNTQ    R13, R13
+	BZHIQ      R13, (R10)(R8*8), R14
+	XORQ       R12, R14
+	ORQ        R14, R9
+	JNE        variant0_end
+	MOVQ       8(R10)(R8*8), R8
+	LEAQ       (R8)(R13*2), R8
+	POPCNTQ    R11, R11
+	ADDQ       R11, lines+72(FP)
+	ADDQ       $0x40, AX
+	CMPQ       AX, n+8(FP)
+	JLT        variant0_loop
+
+variant0_end:
+	MOVQ AX, length+64(FP)
+	VZEROUPPER
+	RET
+
+variant32:
+	XORQ         AX, AX
+	MOVQ         src+16(FP), CX
+	MOVQ         $0x0000000000000000, DX
+	MOVQ         DX, lines+72(FP)
+	MOVQ         delimiter+32(FP), BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Z1
+	MOVQ         $0x0000000000000022, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Z2
+	MOVQ         $0x000000000000000a, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Z3
+	MOVQ         $0x000000000000000d, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Z4
+	MOVQ         first+40(FP), BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Z5
+	MOVQ         last+48(FP), BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Z6
+	MOVQ         distance+56(FP), BX
+	ADDQ         CX, BX
+	MOVQ         $0x0000000000000000, SI
+	MOVQ         $0x0000000000000001, DI
+	MOVQ         $0x0000000000000000, R8
+
+variant32_loop:
+	VMOVUPS    1(BX)(AX*1), Z0
+	VPCMPEQB   Z6, Z0, K1
+	KMOVQ      K1, R9
+	VMOVUPS    1(CX)(AX*1), Z0
+	VPCMPEQB   Z5, Z0, K1
+	KMOVQ      K1, R10
+	ANDQ       R10, R9
+	VPCMPEQB   Z3, Z0, K1
+	KMOVQ      K1, R10
+	VMOVUPS    (CX)(AX*1), Z7
+	VPCMPEQB   Z3, Z7, K1
+	KMOVQ      K1, R11
+	ANDQ       R11, R9
+	VPCMPEQB   Z4, Z7, K1
+	KMOVQ      K1, R12
+	ANDNQ      R12, R10, R10
+	ORQ        R10, R9
+	VPCMPEQB   Z2, Z7, K1
+	KMOVQ      K1, R10
+	VMOVQ      R10, X0
+	VPCLMULQDQ $0x00, pattern1<>+0(SB), X0, X0
+	VMOVQ      X0, R12
+	XORQ       DX, R12
+	MOVQ       R12, DX
+	SARQ       $0x3f, DX
+	TESTQ      R12, R11
+	JNE        variant32_end
+	VPCMPEQB   Z1, Z7, K1
+	KMOVQ      K1, R13
+	ANDNQ      R13, R12, R13
+	ORQ        R11, R13
+	ANDQ       R10, R12
+	XORQ       R12, R10
+	LEAQ       (SI)(R10*2), R14
+	MOVQ       R10, SI
+	SHRQ       $0x3f, SI
+	ORQ        R12, R10
+	ORQ        R13, R10
+	ANDNQ      R14, R10, R14
+	LEAQ       (DI)(R10*2), R15
+	MOVQ       R10, DI
+	SHRQ       $0x3f, DI
+	ANDNQ      R12, R15, R10
+	ORQ        R10, R9
+	VPCMPEQB   Z4, Z7, K1
+	KMOVQ      K1, R10
+	ANDNQ      R14, R10, R10
+	ORQ        R10, R9
+	MOVQ       phases+24(FP), R10
+	PEXTQ      R13, R11, R12
+	POPCNTQ    R13, R13
+	BZHIQ      R13, (R10)(R8*8), R14
+	XORQ       R12, R14
+	ORQ        R14, R9
+	JNE        variant32_end
+	MOVQ       8(R10)(R8*8), R8
+	LEAQ       (R8)(R13*2), R8
+	POPCNTQ    R11, R11
+	ADDQ       R11, lines+72(FP)
+	ADDQ       $0x40, AX
+	CMPQ       AX, n+8(FP)
+	JLT        variant32_loop
+
+variant32_end:
+	MOVQ AX, length+64(FP)
 	VZEROUPPER
 	RET
 
@@ -7132,49 +7536,49 @@ variant0_loop:
 	VPUNPCKLQDQ Y3, Y1, Y4
 	VPSLLQ      $0x20, Y4, Y5
 	VPSUBQ      Y5, Y4, Y4
-	VPSUBQ      pattern9<>+0(SB), Y4, Y4
+	VPSUBQ      pattern3<>+0(SB), Y4, Y4
 	VPSRLQ      $0x20, Y4, Y4
 	VPUNPCKLQDQ Y2, Y0, Y5
-	VPAND       pattern11<>+0(SB), Y5, Y10
-	VPCMPEQQ    pattern10<>+0(SB), Y10, Y10
-	VPAND       pattern12<>+0(SB), Y10, Y11
+	VPAND       pattern5<>+0(SB), Y5, Y10
+	VPCMPEQQ    pattern4<>+0(SB), Y10, Y10
+	VPAND       pattern6<>+0(SB), Y10, Y11
 	VPSRLVQ     Y11, Y5, Y5
 	VPADDQ      Y10, Y4, Y11
-	VPSUBQ      pattern13<>+0(SB), Y11, Y11
-	VPADDQ      pattern14<>+0(SB), Y4, Y12
+	VPSUBQ      pattern7<>+0(SB), Y11, Y11
+	VPADDQ      pattern8<>+0(SB), Y4, Y12
 	VPOR        Y11, Y12, Y11
 	VPSRLQ      $0x3f, Y11, Y11
-	VPXOR       pattern16<>+0(SB), Y5, Y5
-	VPSUBUSB    pattern15<>+0(SB), Y5, Y5
-	VPCMPEQQ    pattern17<>+0(SB), Y5, Y5
+	VPXOR       pattern10<>+0(SB), Y5, Y5
+	VPSUBUSB    pattern9<>+0(SB), Y5, Y5
+	VPCMPEQQ    pattern11<>+0(SB), Y5, Y5
 	VPOR        Y11, Y5, Y5
-	VPCMPEQB    pattern18<>+0(SB), Y0, Y11
-	VPXOR       pattern16<>+0(SB), Y0, Y12
+	VPCMPEQB    pattern12<>+0(SB), Y0, Y11
+	VPXOR       pattern10<>+0(SB), Y0, Y12
 	VPSUBUSB    Y11, Y12, Y11
-	VPSHUFB     pattern17<>+0(SB), Y4, Y12
-	VPADDB      pattern19<>+0(SB), Y12, Y12
+	VPSHUFB     pattern11<>+0(SB), Y4, Y12
+	VPADDB      pattern13<>+0(SB), Y12, Y12
 	VPSHUFB     Y12, Y11, Y11
-	VPCMPEQB    pattern18<>+0(SB), Y2, Y12
-	VPXOR       pattern16<>+0(SB), Y2, Y13
+	VPCMPEQB    pattern12<>+0(SB), Y2, Y12
+	VPXOR       pattern10<>+0(SB), Y2, Y13
 	VPSUBUSB    Y12, Y13, Y12
-	VPSHUFB     pattern20<>+0(SB), Y4, Y4
-	VPADDB      pattern19<>+0(SB), Y4, Y4
+	VPSHUFB     pattern14<>+0(SB), Y4, Y4
+	VPADDB      pattern13<>+0(SB), Y4, Y4
 	VPSHUFB     Y4, Y12, Y4
-	VPMADDUBSW  pattern21<>+0(SB), Y11, Y12
-	VPMADDUBSW  pattern21<>+0(SB), Y4, Y13
+	VPMADDUBSW  pattern15<>+0(SB), Y11, Y12
+	VPMADDUBSW  pattern15<>+0(SB), Y4, Y13
 	VPACKUSWB   Y13, Y12, Y12
-	VPMADDUBSW  pattern22<>+0(SB), Y12, Y12
-	VPMADDWD    pattern23<>+0(SB), Y12, Y12
-	VPMULUDQ    pattern24<>+0(SB), Y12, Y13
+	VPMADDUBSW  pattern16<>+0(SB), Y12, Y12
+	VPMADDWD    pattern17<>+0(SB), Y12, Y12
+	VPMULUDQ    pattern18<>+0(SB), Y12, Y13
 	VPSRLQ      $0x20, Y12, Y12
 	VPADDQ      Y13, Y12, Y12
 	VPXOR       Y10, Y12, Y12
 	VPSUBQ      Y10, Y12, Y10
-	VPSUBUSB    pattern25<>+0(SB), Y11, Y11
-	VPSUBUSB    pattern25<>+0(SB), Y4, Y4
+	VPSUBUSB    pattern19<>+0(SB), Y11, Y11
+	VPSUBUSB    pattern19<>+0(SB), Y4, Y4
 	VPACKSSWB   Y4, Y11, Y4
 	VPOR        Y5, Y4, Y4
-	VPCMPEQQ    pattern17<>+0(SB), Y4, Y4
+	VPCMPEQQ    pattern11<>+0(SB), Y4, Y4
 	VMOVMSKPD   Y4, R9
 	XORQ        $0x0000000f, R9
 	VMOVUPS     Y10, (CX)(AX*8)
@@ -7197,49 +7601,49 @@ variant0_loop:
 	VPUNPCKLQDQ Y9, Y7, Y4
 	VPSLLQ      $0x20, Y4, Y5
 	VPSUBQ      Y5, Y4, Y4
-	VPSUBQ      pattern9<>+0(SB), Y4, Y4
+	VPSUBQ      pattern3<>+0(SB), Y4, Y4
 	VPSRLQ      $0x20, Y4, Y4
 	VPUNPCKLQDQ Y8, Y6, Y5
-	VPAND       pattern11<>+0(SB), Y5, Y10
-	VPCMPEQQ    pattern10<>+0(SB), Y10, Y10
-	VPAND       pattern12<>+0(SB), Y10, Y11
+	VPAND       pattern5<>+0(SB), Y5, Y10
+	VPCMPEQQ    pattern4<>+0(SB), Y10, Y10
+	VPAND       pattern6<>+0(SB), Y10, Y11
 	VPSRLVQ     Y11, Y5, Y5
 	VPADDQ      Y10, Y4, Y11
-	VPSUBQ      pattern13<>+0(SB), Y11, Y11
-	VPADDQ      pattern14<>+0(SB), Y4, Y12
+	VPSUBQ      pattern7<>+0(SB), Y11, Y11
+	VPADDQ      pattern8<>+0(SB), Y4, Y12
 	VPOR        Y11, Y12, Y11
 	VPSRLQ      $0x3f, Y11, Y11
-	VPXOR       pattern16<>+0(SB), Y5, Y5
-	VPSUBUSB    pattern15<>+0(SB), Y5, Y5
-	VPCMPEQQ    pattern17<>+0(SB), Y5, Y5
+	VPXOR       pattern10<>+0(SB), Y5, Y5
+	VPSUBUSB    pattern9<>+0(SB), Y5, Y5
+	VPCMPEQQ    pattern11<>+0(SB), Y5, Y5
 	VPOR        Y11, Y5, Y5
-	VPCMPEQB    pattern18<>+0(SB), Y6, Y11
-	VPXOR       pattern16<>+0(SB), Y6, Y12
+	VPCMPEQB    pattern12<>+0(SB), Y6, Y11
+	VPXOR       pattern10<>+0(SB), Y6, Y12
 	VPSUBUSB    Y11, Y12, Y11
-	VPSHUFB     pattern17<>+0(SB), Y4, Y12
-	VPADDB      pattern19<>+0(SB), Y12, Y12
+	VPSHUFB     pattern11<>+0(SB), Y4, Y12
+	VPADDB      pattern13<>+0(SB), Y12, Y12
 	VPSHUFB     Y12, Y11, Y11
-	VPCMPEQB    pattern18<>+0(SB), Y8, Y12
-	VPXOR       pattern16<>+0(SB), Y8, Y13
+	VPCMPEQB    pattern12<>+0(SB), Y8, Y12
+	VPXOR       pattern10<>+0(SB), Y8, Y13
 	VPSUBUSB    Y12, Y13, Y12
-	VPSHUFB     pattern20<>+0(SB), Y4, Y4
-	VPADDB      pattern19<>+0(SB), Y4, Y4
+	VPSHUFB     pattern14<>+0(SB), Y4, Y4
+	VPADDB      pattern13<>+0(SB), Y4, Y4
 	VPSHUFB     Y4, Y12, Y4
-	VPMADDUBSW  pattern21<>+0(SB), Y11, Y12
-	VPMADDUBSW  pattern21<>+0(SB), Y4, Y13
+	VPMADDUBSW  pattern15<>+0(SB), Y11, Y12
+	VPMADDUBSW  pattern15<>+0(SB), Y4, Y13
 	VPACKUSWB   Y13, Y12, Y12
-	VPMADDUBSW  pattern22<>+0(SB), Y12, Y12
-	VPMADDWD    pattern23<>+0(SB), Y12, Y12
-	VPMULUDQ    pattern24<>+0(SB), Y12, Y13
+	VPMADDUBSW  pattern16<>+0(SB), Y12, Y12
+	VPMADDWD    pattern17<>+0(SB), Y12, Y12
+	VPMULUDQ    pattern18<>+0(SB), Y12, Y13
 	VPSRLQ      $0x20, Y12, Y12
 	VPADDQ      Y13, Y12, Y12
 	VPXOR       Y10, Y12, Y12
 	VPSUBQ      Y10, Y12, Y10
-	VPSUBUSB    pattern25<>+0(SB), Y11, Y11
-	VPSUBUSB    pattern25<>+0(SB), Y4, Y4
+	VPSUBUSB    pattern19<>+0(SB), Y11, Y11
+	VPSUBUSB    pattern19<>+0(SB), Y4, Y4
 	VPACKSSWB   Y4, Y11, Y4
 	VPOR        Y5, Y4, Y4
-	VPCMPEQQ    pattern17<>+0(SB), Y4, Y4
+	VPCMPEQQ    pattern11<>+0(SB), Y4, Y4
 	VMOVMSKPD   Y4, R10
 	XORQ        $0x0000000f, R10
 	VMOVUPS     Y10, 32(CX)(AX*8)
@@ -7298,53 +7702,53 @@ variant32_loop:
 	VPUNPCKLQDQ  Z3, Z1, Z4
 	VPSLLQ       $0x20, Z4, Z5
 	VPSUBQ       Z5, Z4, Z4
-	VPSUBQ       pattern9<>+0(SB), Z4, Z4
+	VPSUBQ       pattern3<>+0(SB), Z4, Z4
 	VPSRLQ       $0x20, Z4, Z4
 	VPUNPCKLQDQ  Z2, Z0, Z5
-	VPANDQ       pattern11<>+0(SB), Z5, Z6
-	VPCMPEQQ     pattern10<>+0(SB), Z6, K1
+	VPANDQ       pattern5<>+0(SB), Z5, Z6
+	VPCMPEQQ     pattern4<>+0(SB), Z6, K1
 	VPMOVM2Q     K1, Z6
-	VPANDQ       pattern12<>+0(SB), Z6, Z7
+	VPANDQ       pattern6<>+0(SB), Z6, Z7
 	VPSRLVQ      Z7, Z5, Z5
 	VPADDQ       Z6, Z4, Z7
-	VPSUBQ       pattern13<>+0(SB), Z7, Z7
-	VPADDQ       pattern14<>+0(SB), Z4, Z8
+	VPSUBQ       pattern7<>+0(SB), Z7, Z7
+	VPADDQ       pattern8<>+0(SB), Z4, Z8
 	VPORQ        Z7, Z8, Z7
 	VPSRLQ       $0x3f, Z7, Z7
-	VPXORQ       pattern16<>+0(SB), Z5, Z5
-	VPSUBUSB     pattern15<>+0(SB), Z5, Z5
-	VPCMPEQQ     pattern17<>+0(SB), Z5, K1
+	VPXORQ       pattern10<>+0(SB), Z5, Z5
+	VPSUBUSB     pattern9<>+0(SB), Z5, Z5
+	VPCMPEQQ     pattern11<>+0(SB), Z5, K1
 	VPMOVM2Q     K1, Z5
 	VPORQ        Z7, Z5, Z5
-	VPCMPEQB     pattern18<>+0(SB), Z0, K1
+	VPCMPEQB     pattern12<>+0(SB), Z0, K1
 	VPMOVM2B     K1, Z7
-	VPXORQ       pattern16<>+0(SB), Z0, Z8
+	VPXORQ       pattern10<>+0(SB), Z0, Z8
 	VPSUBUSB     Z7, Z8, Z7
-	VPSHUFB      pattern17<>+0(SB), Z4, Z8
-	VPADDB       pattern19<>+0(SB), Z8, Z8
+	VPSHUFB      pattern11<>+0(SB), Z4, Z8
+	VPADDB       pattern13<>+0(SB), Z8, Z8
 	VPSHUFB      Z8, Z7, Z7
-	VPCMPEQB     pattern18<>+0(SB), Z2, K1
+	VPCMPEQB     pattern12<>+0(SB), Z2, K1
 	VPMOVM2B     K1, Z8
-	VPXORQ       pattern16<>+0(SB), Z2, Z9
+	VPXORQ       pattern10<>+0(SB), Z2, Z9
 	VPSUBUSB     Z8, Z9, Z8
-	VPSHUFB      pattern20<>+0(SB), Z4, Z4
-	VPADDB       pattern19<>+0(SB), Z4, Z4
+	VPSHUFB      pattern14<>+0(SB), Z4, Z4
+	VPADDB       pattern13<>+0(SB), Z4, Z4
 	VPSHUFB      Z4, Z8, Z4
-	VPMADDUBSW   pattern21<>+0(SB), Z7, Z8
-	VPMADDUBSW   pattern21<>+0(SB), Z4, Z9
+	VPMADDUBSW   pattern15<>+0(SB), Z7, Z8
+	VPMADDUBSW   pattern15<>+0(SB), Z4, Z9
 	VPACKUSWB    Z9, Z8, Z8
-	VPMADDUBSW   pattern22<>+0(SB), Z8, Z8
-	VPMADDWD     pattern23<>+0(SB), Z8, Z8
-	VPMULUDQ     pattern24<>+0(SB), Z8, Z9
+	VPMADDUBSW   pattern16<>+0(SB), Z8, Z8
+	VPMADDWD     pattern17<>+0(SB), Z8, Z8
+	VPMULUDQ     pattern18<>+0(SB), Z8, Z9
 	VPSRLQ       $0x20, Z8, Z8
 	VPADDQ       Z9, Z8, Z8
 	VPXORQ       Z6, Z8, Z8
 	VPSUBQ       Z6, Z8, Z6
-	VPSUBUSB     pattern25<>+0(SB), Z7, Z7
-	VPSUBUSB     pattern25<>+0(SB), Z4, Z4
+	VPSUBUSB     pattern19<>+0(SB), Z7, Z7
+	VPSUBUSB     pattern19<>+0(SB), Z4, Z4
 	VPACKSSWB    Z4, Z7, Z4
 	VPORQ        Z5, Z4, Z4
-	VPCMPEQQ     pattern17<>+0(SB), Z4, K1
+	VPCMPEQQ     pattern11<>+0(SB), Z4, K1
 	KMOVQ        K1, R9
 	XORQ         $0x000000ff, R9
 	VMOVUPS      Z6, (CX)(AX*8)
@@ -7385,86 +7789,86 @@ variant64_loop:
 	VPUNPCKLQDQ Y3, Y1, Y4
 	VPSLLQ      $0x20, Y4, Y5
 	VPSUBQ      Y5, Y4, Y4
-	VPSUBQ      pattern9<>+0(SB), Y4, Y4
+	VPSUBQ      pattern3<>+0(SB), Y4, Y4
 	VPSRLQ      $0x20, Y4, Y4
 	VPUNPCKLQDQ Y2, Y0, Y5
-	VPAND       pattern11<>+0(SB), Y5, Y10
-	VPCMPEQQ    pattern10<>+0(SB), Y10, Y10
-	VPAND       pattern12<>+0(SB), Y10, Y11
+	VPAND       pattern5<>+0(SB), Y5, Y10
+	VPCMPEQQ    pattern4<>+0(SB), Y10, Y10
+	VPAND       pattern6<>+0(SB), Y10, Y11
 	VPSRLVQ     Y11, Y5, Y5
 	VPADDQ      Y10, Y4, Y11
-	VPSUBQ      pattern13<>+0(SB), Y11, Y11
-	VPADDQ      pattern26<>+0(SB), Y4, Y12
+	VPSUBQ      pattern7<>+0(SB), Y11, Y11
+	VPADDQ      pattern20<>+0(SB), Y4, Y12
 	VPOR        Y11, Y12, Y11
 	VPSRLQ      $0x3f, Y11, Y11
-	VPXOR       pattern16<>+0(SB), Y5, Y12
-	VPSUBUSB    pattern15<>+0(SB), Y12, Y12
-	VPCMPEQQ    pattern17<>+0(SB), Y12, Y12
+	VPXOR       pattern10<>+0(SB), Y5, Y12
+	VPSUBUSB    pattern9<>+0(SB), Y12, Y12
+	VPCMPEQQ    pattern11<>+0(SB), Y12, Y12
 	VPOR        Y11, Y12, Y11
-	VPAND       pattern11<>+0(SB), Y5, Y5
-	VPCMPEQQ    pattern27<>+0(SB), Y5, Y5
+	VPAND       pattern5<>+0(SB), Y5, Y5
+	VPCMPEQQ    pattern21<>+0(SB), Y5, Y5
 	VPOR        Y11, Y5, Y5
-	VPCMPEQB    pattern18<>+0(SB), Y0, Y11
-	VPXOR       pattern16<>+0(SB), Y0, Y12
+	VPCMPEQB    pattern12<>+0(SB), Y0, Y11
+	VPXOR       pattern10<>+0(SB), Y0, Y12
 	VPSUBUSB    Y11, Y12, Y11
-	VPSHUFB     pattern17<>+0(SB), Y4, Y12
-	VPADDB      pattern19<>+0(SB), Y12, Y12
+	VPSHUFB     pattern11<>+0(SB), Y4, Y12
+	VPADDB      pattern13<>+0(SB), Y12, Y12
 	VPSHUFB     Y12, Y11, Y11
-	VPCMPEQB    pattern18<>+0(SB), Y2, Y12
-	VPXOR       pattern16<>+0(SB), Y2, Y13
+	VPCMPEQB    pattern12<>+0(SB), Y2, Y12
+	VPXOR       pattern10<>+0(SB), Y2, Y13
 	VPSUBUSB    Y12, Y13, Y12
-	VPSHUFB     pattern20<>+0(SB), Y4, Y4
-	VPADDB      pattern19<>+0(SB), Y4, Y4
+	VPSHUFB     pattern14<>+0(SB), Y4, Y4
+	VPADDB      pattern13<>+0(SB), Y4, Y4
 	VPSHUFB     Y4, Y12, Y4
-	VPCMPEQB    pattern29<>+0(SB), Y11, Y12
-	VPAND       pattern30<>+0(SB), Y12, Y13
-	VPAND       pattern31<>+0(SB), Y12, Y12
-	VPSADBW     pattern17<>+0(SB), Y12, Y12
+	VPCMPEQB    pattern23<>+0(SB), Y11, Y12
+	VPAND       pattern24<>+0(SB), Y12, Y13
+	VPAND       pattern25<>+0(SB), Y12, Y12
+	VPSADBW     pattern11<>+0(SB), Y12, Y12
 	VPSHUFD     $0x4e, Y12, Y14
 	VPADDQ      Y12, Y14, Y12
-	VPSHUFB     pattern17<>+0(SB), Y12, Y12
-	VPCMPGTB    pattern28<>+0(SB), Y12, Y12
-	VPADDB      pattern28<>+0(SB), Y12, Y12
+	VPSHUFB     pattern11<>+0(SB), Y12, Y12
+	VPCMPGTB    pattern22<>+0(SB), Y12, Y12
+	VPADDB      pattern22<>+0(SB), Y12, Y12
 	VPSHUFB     Y12, Y11, Y11
-	VPCMPEQB    pattern29<>+0(SB), Y4, Y12
-	VPAND       pattern30<>+0(SB), Y12, Y14
-	VPAND       pattern31<>+0(SB), Y12, Y12
-	VPSADBW     pattern17<>+0(SB), Y12, Y12
+	VPCMPEQB    pattern23<>+0(SB), Y4, Y12
+	VPAND       pattern24<>+0(SB), Y12, Y14
+	VPAND       pattern25<>+0(SB), Y12, Y12
+	VPSADBW     pattern11<>+0(SB), Y12, Y12
 	VPSHUFD     $0x4e, Y12, Y15
 	VPADDQ      Y12, Y15, Y12
-	VPSHUFB     pattern17<>+0(SB), Y12, Y12
-	VPCMPGTB    pattern28<>+0(SB), Y12, Y12
-	VPADDB      pattern28<>+0(SB), Y12, Y12
+	VPSHUFB     pattern11<>+0(SB), Y12, Y12
+	VPCMPGTB    pattern22<>+0(SB), Y12, Y12
+	VPADDB      pattern22<>+0(SB), Y12, Y12
 	VPSHUFB     Y12, Y4, Y4
-	VPMADDUBSW  pattern21<>+0(SB), Y13, Y12
-	VPMADDUBSW  pattern21<>+0(SB), Y14, Y13
+	VPMADDUBSW  pattern15<>+0(SB), Y13, Y12
+	VPMADDUBSW  pattern15<>+0(SB), Y14, Y13
 	VPACKUSWB   Y13, Y12, Y12
-	VPMADDUBSW  pattern22<>+0(SB), Y12, Y12
-	VPMADDWD    pattern23<>+0(SB), Y12, Y12
-	VPMULUDQ    pattern24<>+0(SB), Y12, Y13
+	VPMADDUBSW  pattern16<>+0(SB), Y12, Y12
+	VPMADDWD    pattern17<>+0(SB), Y12, Y12
+	VPMULUDQ    pattern18<>+0(SB), Y12, Y13
 	VPSRLQ      $0x20, Y12, Y12
 	VPADDQ      Y13, Y12, Y12
-	VPOR        pattern33<>+0(SB), Y12, Y12
-	VSUBPD      pattern33<>+0(SB), Y12, Y12
-	VMAXPD      pattern32<>+0(SB), Y12, Y12
+	VPOR        pattern27<>+0(SB), Y12, Y12
+	VSUBPD      pattern27<>+0(SB), Y12, Y12
+	VMAXPD      pattern26<>+0(SB), Y12, Y12
 	VPSLLQ      $0x3f, Y10, Y10
-	VPMADDUBSW  pattern21<>+0(SB), Y11, Y13
-	VPMADDUBSW  pattern21<>+0(SB), Y4, Y14
+	VPMADDUBSW  pattern15<>+0(SB), Y11, Y13
+	VPMADDUBSW  pattern15<>+0(SB), Y4, Y14
 	VPACKUSWB   Y14, Y13, Y13
-	VPMADDUBSW  pattern22<>+0(SB), Y13, Y13
-	VPMADDWD    pattern23<>+0(SB), Y13, Y13
-	VPMULUDQ    pattern24<>+0(SB), Y13, Y14
+	VPMADDUBSW  pattern16<>+0(SB), Y13, Y13
+	VPMADDWD    pattern17<>+0(SB), Y13, Y13
+	VPMULUDQ    pattern18<>+0(SB), Y13, Y14
 	VPSRLQ      $0x20, Y13, Y13
 	VPADDQ      Y14, Y13, Y13
-	VPOR        pattern33<>+0(SB), Y13, Y13
-	VSUBPD      pattern33<>+0(SB), Y13, Y13
+	VPOR        pattern27<>+0(SB), Y13, Y13
+	VSUBPD      pattern27<>+0(SB), Y13, Y13
 	VDIVPD      Y12, Y13, Y12
 	VPOR        Y10, Y12, Y10
-	VPSUBUSB    pattern25<>+0(SB), Y11, Y11
-	VPSUBUSB    pattern25<>+0(SB), Y4, Y4
+	VPSUBUSB    pattern19<>+0(SB), Y11, Y11
+	VPSUBUSB    pattern19<>+0(SB), Y4, Y4
 	VPACKSSWB   Y4, Y11, Y4
 	VPOR        Y5, Y4, Y4
-	VPCMPEQQ    pattern17<>+0(SB), Y4, Y4
+	VPCMPEQQ    pattern11<>+0(SB), Y4, Y4
 	VMOVMSKPD   Y4, R9
 	XORQ        $0x0000000f, R9
 	VMOVUPS     Y10, (CX)(AX*8)
@@ -7487,86 +7891,86 @@ variant64_loop:
 	VPUNPCKLQDQ Y9, Y7, Y4
 	VPSLLQ      $0x20, Y4, Y5
 	VPSUBQ      Y5, Y4, Y4
-	VPSUBQ      pattern9<>+0(SB), Y4, Y4
+	VPSUBQ      pattern3<>+0(SB), Y4, Y4
 	VPSRLQ      $0x20, Y4, Y4
 	VPUNPCKLQDQ Y8, Y6, Y5
-	VPAND       pattern11<>+0(SB), Y5, Y10
-	VPCMPEQQ    pattern10<>+0(SB), Y10, Y10
-	VPAND       pattern12<>+0(SB), Y10, Y11
+	VPAND       pattern5<>+0(SB), Y5, Y10
+	VPCMPEQQ    pattern4<>+0(SB), Y10, Y10
+	VPAND       pattern6<>+0(SB), Y10, Y11
 	VPSRLVQ     Y11, Y5, Y5
 	VPADDQ      Y10, Y4, Y11
-	VPSUBQ      pattern13<>+0(SB), Y11, Y11
-	VPADDQ      pattern26<>+0(SB), Y4, Y12
+	VPSUBQ      pattern7<>+0(SB), Y11, Y11
+	VPADDQ      pattern20<>+0(SB), Y4, Y12
 	VPOR        Y11, Y12, Y11
 	VPSRLQ      $0x3f, Y11, Y11
-	VPXOR       pattern16<>+0(SB), Y5, Y12
-	VPSUBUSB    pattern15<>+0(SB), Y12, Y12
-	VPCMPEQQ    pattern17<>+0(SB), Y12, Y12
+	VPXOR       pattern10<>+0(SB), Y5, Y12
+	VPSUBUSB    pattern9<>+0(SB), Y12, Y12
+	VPCMPEQQ    pattern11<>+0(SB), Y12, Y12
 	VPOR        Y11, Y12, Y11
-	VPAND       pattern11<>+0(SB), Y5, Y5
-	VPCMPEQQ    pattern27<>+0(SB), Y5, Y5
+	VPAND       pattern5<>+0(SB), Y5, Y5
+	VPCMPEQQ    pattern21<>+0(SB), Y5, Y5
 	VPOR        Y11, Y5, Y5
-	VPCMPEQB    pattern18<>+0(SB), Y6, Y11
-	VPXOR       pattern16<>+0(SB), Y6, Y12
+	VPCMPEQB    pattern12<>+0(SB), Y6, Y11
+	VPXOR       pattern10<>+0(SB), Y6, Y12
 	VPSUBUSB    Y11, Y12, Y11
-	VPSHUFB     pattern17<>+0(SB), Y4, Y12
-	VPADDB      pattern19<>+0(SB), Y12, Y12
+	VPSHUFB     pattern11<>+0(SB), Y4, Y12
+	VPADDB      pattern13<>+0(SB), Y12, Y12
 	VPSHUFB     Y12, Y11, Y11
-	VPCMPEQB    pattern18<>+0(SB), Y8, Y12
-	VPXOR       pattern16<>+0(SB), Y8, Y13
+	VPCMPEQB    pattern12<>+0(SB), Y8, Y12
+	VPXOR       pattern10<>+0(SB), Y8, Y13
 	VPSUBUSB    Y12, Y13, Y12
-	VPSHUFB     pattern20<>+0(SB), Y4, Y4
-	VPADDB      pattern19<>+0(SB), Y4, Y4
+	VPSHUFB     pattern14<>+0(SB), Y4, Y4
+	VPADDB      pattern13<>+0(SB), Y4, Y4
 	VPSHUFB     Y4, Y12, Y4
-	VPCMPEQB    pattern29<>+0(SB), Y11, Y12
-	VPAND       pattern30<>+0(SB), Y12, Y13
-	VPAND       pattern31<>+0(SB), Y12, Y12
-	VPSADBW     pattern17<>+0(SB), Y12, Y12
+	VPCMPEQB    pattern23<>+0(SB), Y11, Y12
+	VPAND       pattern24<>+0(SB), Y12, Y13
+	VPAND       pattern25<>+0(SB), Y12, Y12
+	VPSADBW     pattern11<>+0(SB), Y12, Y12
 	VPSHUFD     $0x4e, Y12, Y14
 	VPADDQ      Y12, Y14, Y12
-	VPSHUFB     pattern17<>+0(SB), Y12, Y12
-	VPCMPGTB    pattern28<>+0(SB), Y12, Y12
-	VPADDB      pattern28<>+0(SB), Y12, Y12
+	VPSHUFB     pattern11<>+0(SB), Y12, Y12
+	VPCMPGTB    pattern22<>+0(SB), Y12, Y12
+	VPADDB      pattern22<>+0(SB), Y12, Y12
 	VPSHUFB     Y12, Y11, Y11
-	VPCMPEQB    pattern29<>+0(SB), Y4, Y12
-	VPAND       pattern30<>+0(SB), Y12, Y14
-	VPAND       pattern31<>+0(SB), Y12, Y12
-	VPSADBW     pattern17<>+0(SB), Y12, Y12
+	VPCMPEQB    pattern23<>+0(SB), Y4, Y12
+	VPAND       pattern24<>+0(SB), Y12, Y14
+	VPAND       pattern25<>+0(SB), Y12, Y12
+	VPSADBW     pattern11<>+0(SB), Y12, Y12
 	VPSHUFD     $0x4e, Y12, Y15
 	VPADDQ      Y12, Y15, Y12
-	VPSHUFB     pattern17<>+0(SB), Y12, Y12
-	VPCMPGTB    pattern28<>+0(SB), Y12, Y12
-	VPADDB      pattern28<>+0(SB), Y12, Y12
+	VPSHUFB     pattern11<>+0(SB), Y12, Y12
+	VPCMPGTB    pattern22<>+0(SB), Y12, Y12
+	VPADDB      pattern22<>+0(SB), Y12, Y12
 	VPSHUFB     Y12, Y4, Y4
-	VPMADDUBSW  pattern21<>+0(SB), Y13, Y12
-	VPMADDUBSW  pattern21<>+0(SB), Y14, Y13
+	VPMADDUBSW  pattern15<>+0(SB), Y13, Y12
+	VPMADDUBSW  pattern15<>+0(SB), Y14, Y13
 	VPACKUSWB   Y13, Y12, Y12
-	VPMADDUBSW  pattern22<>+0(SB), Y12, Y12
-	VPMADDWD    pattern23<>+0(SB), Y12, Y12
-	VPMULUDQ    pattern24<>+0(SB), Y12, Y13
+	VPMADDUBSW  pattern16<>+0(SB), Y12, Y12
+	VPMADDWD    pattern17<>+0(SB), Y12, Y12
+	VPMULUDQ    pattern18<>+0(SB), Y12, Y13
 	VPSRLQ      $0x20, Y12, Y12
 	VPADDQ      Y13, Y12, Y12
-	VPOR        pattern33<>+0(SB), Y12, Y12
-	VSUBPD      pattern33<>+0(SB), Y12, Y12
-	VMAXPD      pattern32<>+0(SB), Y12, Y12
+	VPOR        pattern27<>+0(SB), Y12, Y12
+	VSUBPD      pattern27<>+0(SB), Y12, Y12
+	VMAXPD      pattern26<>+0(SB), Y12, Y12
 	VPSLLQ      $0x3f, Y10, Y10
-	VPMADDUBSW  pattern21<>+0(SB), Y11, Y13
-	VPMADDUBSW  pattern21<>+0(SB), Y4, Y14
+	VPMADDUBSW  pattern15<>+0(SB), Y11, Y13
+	VPMADDUBSW  pattern15<>+0(SB), Y4, Y14
 	VPACKUSWB   Y14, Y13, Y13
-	VPMADDUBSW  pattern22<>+0(SB), Y13, Y13
-	VPMADDWD    pattern23<>+0(SB), Y13, Y13
-	VPMULUDQ    pattern24<>+0(SB), Y13, Y14
+	VPMADDUBSW  pattern16<>+0(SB), Y13, Y13
+	VPMADDWD    pattern17<>+0(SB), Y13, Y13
+	VPMULUDQ    pattern18<>+0(SB), Y13, Y14
 	VPSRLQ      $0x20, Y13, Y13
 	VPADDQ      Y14, Y13, Y13
-	VPOR        pattern33<>+0(SB), Y13, Y13
-	VSUBPD      pattern33<>+0(SB), Y13, Y13
+	VPOR        pattern27<>+0(SB), Y13, Y13
+	VSUBPD      pattern27<>+0(SB), Y13, Y13
 	VDIVPD      Y12, Y13, Y12
 	VPOR        Y10, Y12, Y10
-	VPSUBUSB    pattern25<>+0(SB), Y11, Y11
-	VPSUBUSB    pattern25<>+0(SB), Y4, Y4
+	VPSUBUSB    pattern19<>+0(SB), Y11, Y11
+	VPSUBUSB    pattern19<>+0(SB), Y4, Y4
 	VPACKSSWB   Y4, Y11, Y4
 	VPOR        Y5, Y4, Y4
-	VPCMPEQQ    pattern17<>+0(SB), Y4, Y4
+	VPCMPEQQ    pattern11<>+0(SB), Y4, Y4
 	VMOVMSKPD   Y4, R10
 	XORQ        $0x0000000f, R10
 	VMOVUPS     Y10, 32(CX)(AX*8)
@@ -7625,95 +8029,95 @@ variant96_loop:
 	VPUNPCKLQDQ  Z3, Z1, Z4
 	VPSLLQ       $0x20, Z4, Z5
 	VPSUBQ       Z5, Z4, Z4
-	VPSUBQ       pattern9<>+0(SB), Z4, Z4
+	VPSUBQ       pattern3<>+0(SB), Z4, Z4
 	VPSRLQ       $0x20, Z4, Z4
 	VPUNPCKLQDQ  Z2, Z0, Z5
-	VPANDQ       pattern11<>+0(SB), Z5, Z6
-	VPCMPEQQ     pattern10<>+0(SB), Z6, K1
+	VPANDQ       pattern5<>+0(SB), Z5, Z6
+	VPCMPEQQ     pattern4<>+0(SB), Z6, K1
 	VPMOVM2Q     K1, Z6
-	VPANDQ       pattern12<>+0(SB), Z6, Z7
+	VPANDQ       pattern6<>+0(SB), Z6, Z7
 	VPSRLVQ      Z7, Z5, Z5
 	VPADDQ       Z6, Z4, Z7
-	VPSUBQ       pattern13<>+0(SB), Z7, Z7
-	VPADDQ       pattern26<>+0(SB), Z4, Z8
+	VPSUBQ       pattern7<>+0(SB), Z7, Z7
+	VPADDQ       pattern20<>+0(SB), Z4, Z8
 	VPORQ        Z7, Z8, Z7
 	VPSRLQ       $0x3f, Z7, Z7
-	VPXORQ       pattern16<>+0(SB), Z5, Z8
-	VPSUBUSB     pattern15<>+0(SB), Z8, Z8
-	VPCMPEQQ     pattern17<>+0(SB), Z8, K1
+	VPXORQ       pattern10<>+0(SB), Z5, Z8
+	VPSUBUSB     pattern9<>+0(SB), Z8, Z8
+	VPCMPEQQ     pattern11<>+0(SB), Z8, K1
 	VPMOVM2Q     K1, Z8
 	VPORQ        Z7, Z8, Z7
-	VPANDQ       pattern11<>+0(SB), Z5, Z5
-	VPCMPEQQ     pattern27<>+0(SB), Z5, K1
+	VPANDQ       pattern5<>+0(SB), Z5, Z5
+	VPCMPEQQ     pattern21<>+0(SB), Z5, K1
 	VPMOVM2Q     K1, Z5
 	VPORQ        Z7, Z5, Z5
-	VPCMPEQB     pattern18<>+0(SB), Z0, K1
+	VPCMPEQB     pattern12<>+0(SB), Z0, K1
 	VPMOVM2B     K1, Z7
-	VPXORQ       pattern16<>+0(SB), Z0, Z8
+	VPXORQ       pattern10<>+0(SB), Z0, Z8
 	VPSUBUSB     Z7, Z8, Z7
-	VPSHUFB      pattern17<>+0(SB), Z4, Z8
-	VPADDB       pattern19<>+0(SB), Z8, Z8
+	VPSHUFB      pattern11<>+0(SB), Z4, Z8
+	VPADDB       pattern13<>+0(SB), Z8, Z8
 	VPSHUFB      Z8, Z7, Z7
-	VPCMPEQB     pattern18<>+0(SB), Z2, K1
+	VPCMPEQB     pattern12<>+0(SB), Z2, K1
 	VPMOVM2B     K1, Z8
-	VPXORQ       pattern16<>+0(SB), Z2, Z9
+	VPXORQ       pattern10<>+0(SB), Z2, Z9
 	VPSUBUSB     Z8, Z9, Z8
-	VPSHUFB      pattern20<>+0(SB), Z4, Z4
-	VPADDB       pattern19<>+0(SB), Z4, Z4
+	VPSHUFB      pattern14<>+0(SB), Z4, Z4
+	VPADDB       pattern13<>+0(SB), Z4, Z4
 	VPSHUFB      Z4, Z8, Z4
-	VPCMPEQB     pattern29<>+0(SB), Z7, K1
+	VPCMPEQB     pattern23<>+0(SB), Z7, K1
 	VPMOVM2B     K1, Z8
-	VPANDQ       pattern30<>+0(SB), Z8, Z9
-	VPANDQ       pattern31<>+0(SB), Z8, Z8
-	VPSADBW      pattern17<>+0(SB), Z8, Z8
+	VPANDQ       pattern24<>+0(SB), Z8, Z9
+	VPANDQ       pattern25<>+0(SB), Z8, Z8
+	VPSADBW      pattern11<>+0(SB), Z8, Z8
 	VPSHUFD      $0x4e, Z8, Z10
 	VPADDQ       Z8, Z10, Z8
-	VPSHUFB      pattern17<>+0(SB), Z8, Z8
-	VPCMPGTB     pattern28<>+0(SB), Z8, K1
+	VPSHUFB      pattern11<>+0(SB), Z8, Z8
+	VPCMPGTB     pattern22<>+0(SB), Z8, K1
 	VPMOVM2B     K1, Z8
-	VPADDB       pattern28<>+0(SB), Z8, Z8
+	VPADDB       pattern22<>+0(SB), Z8, Z8
 	VPSHUFB      Z8, Z7, Z7
-	VPCMPEQB     pattern29<>+0(SB), Z4, K1
+	VPCMPEQB     pattern23<>+0(SB), Z4, K1
 	VPMOVM2B     K1, Z8
-	VPANDQ       pattern30<>+0(SB), Z8, Z10
-	VPANDQ       pattern31<>+0(SB), Z8, Z8
-	VPSADBW      pattern17<>+0(SB), Z8, Z8
+	VPANDQ       pattern24<>+0(SB), Z8, Z10
+	VPANDQ       pattern25<>+0(SB), Z8, Z8
+	VPSADBW      pattern11<>+0(SB), Z8, Z8
 	VPSHUFD      $0x4e, Z8, Z11
 	VPADDQ       Z8, Z11, Z8
-	VPSHUFB      pattern17<>+0(SB), Z8, Z8
-	VPCMPGTB     pattern28<>+0(SB), Z8, K1
+	VPSHUFB      pattern11<>+0(SB), Z8, Z8
+	VPCMPGTB     pattern22<>+0(SB), Z8, K1
 	VPMOVM2B     K1, Z8
-	VPADDB       pattern28<>+0(SB), Z8, Z8
+	VPADDB       pattern22<>+0(SB), Z8, Z8
 	VPSHUFB      Z8, Z4, Z4
-	VPMADDUBSW   pattern21<>+0(SB), Z9, Z8
-	VPMADDUBSW   pattern21<>+0(SB), Z10, Z9
+	VPMADDUBSW   pattern15<>+0(SB), Z9, Z8
+	VPMADDUBSW   pattern15<>+0(SB), Z10, Z9
 	VPACKUSWB    Z9, Z8, Z8
-	VPMADDUBSW   pattern22<>+0(SB), Z8, Z8
-	VPMADDWD     pattern23<>+0(SB), Z8, Z8
-	VPMULUDQ     pattern24<>+0(SB), Z8, Z9
+	VPMADDUBSW   pattern16<>+0(SB), Z8, Z8
+	VPMADDWD     pattern17<>+0(SB), Z8, Z8
+	VPMULUDQ     pattern18<>+0(SB), Z8, Z9
 	VPSRLQ       $0x20, Z8, Z8
 	VPADDQ       Z9, Z8, Z8
-	VPORQ        pattern33<>+0(SB), Z8, Z8
-	VSUBPD       pattern33<>+0(SB), Z8, Z8
-	VMAXPD       pattern32<>+0(SB), Z8, Z8
+	VPORQ        pattern27<>+0(SB), Z8, Z8
+	VSUBPD       pattern27<>+0(SB), Z8, Z8
+	VMAXPD       pattern26<>+0(SB), Z8, Z8
 	VPSLLQ       $0x3f, Z6, Z6
-	VPMADDUBSW   pattern21<>+0(SB), Z7, Z9
-	VPMADDUBSW   pattern21<>+0(SB), Z4, Z10
+	VPMADDUBSW   pattern15<>+0(SB), Z7, Z9
+	VPMADDUBSW   pattern15<>+0(SB), Z4, Z10
 	VPACKUSWB    Z10, Z9, Z9
-	VPMADDUBSW   pattern22<>+0(SB), Z9, Z9
-	VPMADDWD     pattern23<>+0(SB), Z9, Z9
-	VPMULUDQ     pattern24<>+0(SB), Z9, Z10
+	VPMADDUBSW   pattern16<>+0(SB), Z9, Z9
+	VPMADDWD     pattern17<>+0(SB), Z9, Z9
+	VPMULUDQ     pattern18<>+0(SB), Z9, Z10
 	VPSRLQ       $0x20, Z9, Z9
 	VPADDQ       Z10, Z9, Z9
-	VPORQ        pattern33<>+0(SB), Z9, Z9
-	VSUBPD       pattern33<>+0(SB), Z9, Z9
+	VPORQ        pattern27<>+0(SB), Z9, Z9
+	VSUBPD       pattern27<>+0(SB), Z9, Z9
 	VDIVPD       Z8, Z9, Z8
 	VPORQ        Z6, Z8, Z6
-	VPSUBUSB     pattern25<>+0(SB), Z7, Z7
-	VPSUBUSB     pattern25<>+0(SB), Z4, Z4
+	VPSUBUSB     pattern19<>+0(SB), Z7, Z7
+	VPSUBUSB     pattern19<>+0(SB), Z4, Z4
 	VPACKSSWB    Z4, Z7, Z4
 	VPORQ        Z5, Z4, Z4
-	VPCMPEQQ     pattern17<>+0(SB), Z4, K1
+	VPCMPEQQ     pattern11<>+0(SB), Z4, K1
 	KMOVQ        K1, R9
 	XORQ         $0x000000ff, R9
 	VMOVUPS      Z6, (CX)(AX*8)
@@ -7725,255 +8129,255 @@ variant96_loop:
 	VZEROUPPER
 	RET
 
-DATA pattern9<>+0(SB)/8, $0x0000000200000000
-DATA pattern9<>+8(SB)/8, $0x0000000200000000
-DATA pattern9<>+16(SB)/8, $0x0000000200000000
-DATA pattern9<>+24(SB)/8, $0x0000000200000000
-DATA pattern9<>+32(SB)/8, $0x0000000200000000
-DATA pattern9<>+40(SB)/8, $0x0000000200000000
-DATA pattern9<>+48(SB)/8, $0x0000000200000000
-DATA pattern9<>+56(SB)/8, $0x0000000200000000
+DATA pattern3<>+0(SB)/8, $0x0000000200000000
+DATA pattern3<>+8(SB)/8, $0x0000000200000000
+DATA pattern3<>+16(SB)/8, $0x0000000200000000
+DATA pattern3<>+24(SB)/8, $0x0000000200000000
+DATA pattern3<>+32(SB)/8, $0x0000000200000000
+DATA pattern3<>+40(SB)/8, $0x0000000200000000
+DATA pattern3<>+48(SB)/8, $0x0000000200000000
+DATA pattern3<>+56(SB)/8, $0x0000000200000000
+GLOBL pattern3<>(SB), RODATA|NOPTR, $64
+
+DATA pattern4<>+0(SB)/8, $0x000000000000002d
+DATA pattern4<>+8(SB)/8, $0x000000000000002d
+DATA pattern4<>+16(SB)/8, $0x000000000000002d
+DATA pattern4<>+24(SB)/8, $0x000000000000002d
+DATA pattern4<>+32(SB)/8, $0x000000000000002d
+DATA pattern4<>+40(SB)/8, $0x000000000000002d
+DATA pattern4<>+48(SB)/8, $0x000000000000002d
+DATA pattern4<>+56(SB)/8, $0x000000000000002d
+GLOBL pattern4<>(SB), RODATA|NOPTR, $64
+
+DATA pattern5<>+0(SB)/8, $0x00000000000000ff
+DATA pattern5<>+8(SB)/8, $0x00000000000000ff
+DATA pattern5<>+16(SB)/8, $0x00000000000000ff
+DATA pattern5<>+24(SB)/8, $0x00000000000000ff
+DATA pattern5<>+32(SB)/8, $0x00000000000000ff
+DATA pattern5<>+40(SB)/8, $0x00000000000000ff
+DATA pattern5<>+48(SB)/8, $0x00000000000000ff
+DATA pattern5<>+56(SB)/8, $0x00000000000000ff
+GLOBL pattern5<>(SB), RODATA|NOPTR, $64
+
+DATA pattern6<>+0(SB)/8, $0x0000000000000008
+DATA pattern6<>+8(SB)/8, $0x0000000000000008
+DATA pattern6<>+16(SB)/8, $0x0000000000000008
+DATA pattern6<>+24(SB)/8, $0x0000000000000008
+DATA pattern6<>+32(SB)/8, $0x0000000000000008
+DATA pattern6<>+40(SB)/8, $0x0000000000000008
+DATA pattern6<>+48(SB)/8, $0x0000000000000008
+DATA pattern6<>+56(SB)/8, $0x0000000000000008
+GLOBL pattern6<>(SB), RODATA|NOPTR, $64
+
+DATA pattern7<>+0(SB)/8, $0x0000000000000001
+DATA pattern7<>+8(SB)/8, $0x0000000000000001
+DATA pattern7<>+16(SB)/8, $0x0000000000000001
+DATA pattern7<>+24(SB)/8, $0x0000000000000001
+DATA pattern7<>+32(SB)/8, $0x0000000000000001
+DATA pattern7<>+40(SB)/8, $0x0000000000000001
+DATA pattern7<>+48(SB)/8, $0x0000000000000001
+DATA pattern7<>+56(SB)/8, $0x0000000000000001
+GLOBL pattern7<>(SB), RODATA|NOPTR, $64
+
+DATA pattern8<>+0(SB)/8, $0x7fffffffffffffef
+DATA pattern8<>+8(SB)/8, $0x7fffffffffffffef
+DATA pattern8<>+16(SB)/8, $0x7fffffffffffffef
+DATA pattern8<>+24(SB)/8, $0x7fffffffffffffef
+DATA pattern8<>+32(SB)/8, $0x7fffffffffffffef
+DATA pattern8<>+40(SB)/8, $0x7fffffffffffffef
+DATA pattern8<>+48(SB)/8, $0x7fffffffffffffef
+DATA pattern8<>+56(SB)/8, $0x7fffffffffffffef
+GLOBL pattern8<>(SB), RODATA|NOPTR, $64
+
+DATA pattern9<>+0(SB)/8, $0xffffffffffff0900
+DATA pattern9<>+8(SB)/8, $0xffffffffffff0900
+DATA pattern9<>+16(SB)/8, $0xffffffffffff0900
+DATA pattern9<>+24(SB)/8, $0xffffffffffff0900
+DATA pattern9<>+32(SB)/8, $0xffffffffffff0900
+DATA pattern9<>+40(SB)/8, $0xffffffffffff0900
+DATA pattern9<>+48(SB)/8, $0xffffffffffff0900
+DATA pattern9<>+56(SB)/8, $0xffffffffffff0900
 GLOBL pattern9<>(SB), RODATA|NOPTR, $64
 
-DATA pattern10<>+0(SB)/8, $0x000000000000002d
-DATA pattern10<>+8(SB)/8, $0x000000000000002d
-DATA pattern10<>+16(SB)/8, $0x000000000000002d
-DATA pattern10<>+24(SB)/8, $0x000000000000002d
-DATA pattern10<>+32(SB)/8, $0x000000000000002d
-DATA pattern10<>+40(SB)/8, $0x000000000000002d
-DATA pattern10<>+48(SB)/8, $0x000000000000002d
-DATA pattern10<>+56(SB)/8, $0x000000000000002d
+DATA pattern10<>+0(SB)/8, $0x3030303030303030
+DATA pattern10<>+8(SB)/8, $0x3030303030303030
+DATA pattern10<>+16(SB)/8, $0x3030303030303030
+DATA pattern10<>+24(SB)/8, $0x3030303030303030
+DATA pattern10<>+32(SB)/8, $0x3030303030303030
+DATA pattern10<>+40(SB)/8, $0x3030303030303030
+DATA pattern10<>+48(SB)/8, $0x3030303030303030
+DATA pattern10<>+56(SB)/8, $0x3030303030303030
 GLOBL pattern10<>(SB), RODATA|NOPTR, $64
 
-DATA pattern11<>+0(SB)/8, $0x00000000000000ff
-DATA pattern11<>+8(SB)/8, $0x00000000000000ff
-DATA pattern11<>+16(SB)/8, $0x00000000000000ff
-DATA pattern11<>+24(SB)/8, $0x00000000000000ff
-DATA pattern11<>+32(SB)/8, $0x00000000000000ff
-DATA pattern11<>+40(SB)/8, $0x00000000000000ff
-DATA pattern11<>+48(SB)/8, $0x00000000000000ff
-DATA pattern11<>+56(SB)/8, $0x00000000000000ff
+DATA pattern11<>+0(SB)/8, $0x0000000000000000
+DATA pattern11<>+8(SB)/8, $0x0000000000000000
+DATA pattern11<>+16(SB)/8, $0x0000000000000000
+DATA pattern11<>+24(SB)/8, $0x0000000000000000
+DATA pattern11<>+32(SB)/8, $0x0000000000000000
+DATA pattern11<>+40(SB)/8, $0x0000000000000000
+DATA pattern11<>+48(SB)/8, $0x0000000000000000
+DATA pattern11<>+56(SB)/8, $0x0000000000000000
 GLOBL pattern11<>(SB), RODATA|NOPTR, $64
 
-DATA pattern12<>+0(SB)/8, $0x0000000000000008
-DATA pattern12<>+8(SB)/8, $0x0000000000000008
-DATA pattern12<>+16(SB)/8, $0x0000000000000008
-DATA pattern12<>+24(SB)/8, $0x0000000000000008
-DATA pattern12<>+32(SB)/8, $0x0000000000000008
-DATA pattern12<>+40(SB)/8, $0x0000000000000008
-DATA pattern12<>+48(SB)/8, $0x0000000000000008
-DATA pattern12<>+56(SB)/8, $0x0000000000000008
+DATA pattern12<>+0(SB)/8, $0x303030303030302d
+DATA pattern12<>+8(SB)/8, $0x3030303030303030
+DATA pattern12<>+16(SB)/8, $0x303030303030302d
+DATA pattern12<>+24(SB)/8, $0x3030303030303030
+DATA pattern12<>+32(SB)/8, $0x303030303030302d
+DATA pattern12<>+40(SB)/8, $0x3030303030303030
+DATA pattern12<>+48(SB)/8, $0x303030303030302d
+DATA pattern12<>+56(SB)/8, $0x3030303030303030
 GLOBL pattern12<>(SB), RODATA|NOPTR, $64
 
-DATA pattern13<>+0(SB)/8, $0x0000000000000001
-DATA pattern13<>+8(SB)/8, $0x0000000000000001
-DATA pattern13<>+16(SB)/8, $0x0000000000000001
-DATA pattern13<>+24(SB)/8, $0x0000000000000001
-DATA pattern13<>+32(SB)/8, $0x0000000000000001
-DATA pattern13<>+40(SB)/8, $0x0000000000000001
-DATA pattern13<>+48(SB)/8, $0x0000000000000001
-DATA pattern13<>+56(SB)/8, $0x0000000000000001
+DATA pattern13<>+0(SB)/8, $0xf7f6f5f4f3f2f1f0
+DATA pattern13<>+8(SB)/8, $0xfffefdfcfbfaf9f8
+DATA pattern13<>+16(SB)/8, $0xf7f6f5f4f3f2f1f0
+DATA pattern13<>+24(SB)/8, $0xfffefdfcfbfaf9f8
+DATA pattern13<>+32(SB)/8, $0xf7f6f5f4f3f2f1f0
+DATA pattern13<>+40(SB)/8, $0xfffefdfcfbfaf9f8
+DATA pattern13<>+48(SB)/8, $0xf7f6f5f4f3f2f1f0
+DATA pattern13<>+56(SB)/8, $0xfffefdfcfbfaf9f8
 GLOBL pattern13<>(SB), RODATA|NOPTR, $64
 
-DATA pattern14<>+0(SB)/8, $0x7fffffffffffffef
-DATA pattern14<>+8(SB)/8, $0x7fffffffffffffef
-DATA pattern14<>+16(SB)/8, $0x7fffffffffffffef
-DATA pattern14<>+24(SB)/8, $0x7fffffffffffffef
-DATA pattern14<>+32(SB)/8, $0x7fffffffffffffef
-DATA pattern14<>+40(SB)/8, $0x7fffffffffffffef
-DATA pattern14<>+48(SB)/8, $0x7fffffffffffffef
-DATA pattern14<>+56(SB)/8, $0x7fffffffffffffef
+DATA pattern14<>+0(SB)/8, $0x0808080808080808
+DATA pattern14<>+8(SB)/8, $0x0808080808080808
+DATA pattern14<>+16(SB)/8, $0x0808080808080808
+DATA pattern14<>+24(SB)/8, $0x0808080808080808
+DATA pattern14<>+32(SB)/8, $0x0808080808080808
+DATA pattern14<>+40(SB)/8, $0x0808080808080808
+DATA pattern14<>+48(SB)/8, $0x0808080808080808
+DATA pattern14<>+56(SB)/8, $0x0808080808080808
 GLOBL pattern14<>(SB), RODATA|NOPTR, $64
 
-DATA pattern15<>+0(SB)/8, $0xffffffffffff0900
-DATA pattern15<>+8(SB)/8, $0xffffffffffff0900
-DATA pattern15<>+16(SB)/8, $0xffffffffffff0900
-DATA pattern15<>+24(SB)/8, $0xffffffffffff0900
-DATA pattern15<>+32(SB)/8, $0xffffffffffff0900
-DATA pattern15<>+40(SB)/8, $0xffffffffffff0900
-DATA pattern15<>+48(SB)/8, $0xffffffffffff0900
-DATA pattern15<>+56(SB)/8, $0xffffffffffff0900
+DATA pattern15<>+0(SB)/8, $0x010a010a010a010a
+DATA pattern15<>+8(SB)/8, $0x010a010a010a010a
+DATA pattern15<>+16(SB)/8, $0x010a010a010a010a
+DATA pattern15<>+24(SB)/8, $0x010a010a010a010a
+DATA pattern15<>+32(SB)/8, $0x010a010a010a010a
+DATA pattern15<>+40(SB)/8, $0x010a010a010a010a
+DATA pattern15<>+48(SB)/8, $0x010a010a010a010a
+DATA pattern15<>+56(SB)/8, $0x010a010a010a010a
 GLOBL pattern15<>(SB), RODATA|NOPTR, $64
 
-DATA pattern16<>+0(SB)/8, $0x3030303030303030
-DATA pattern16<>+8(SB)/8, $0x3030303030303030
-DATA pattern16<>+16(SB)/8, $0x3030303030303030
-DATA pattern16<>+24(SB)/8, $0x3030303030303030
-DATA pattern16<>+32(SB)/8, $0x3030303030303030
-DATA pattern16<>+40(SB)/8, $0x3030303030303030
-DATA pattern16<>+48(SB)/8, $0x3030303030303030
-DATA pattern16<>+56(SB)/8, $0x3030303030303030
+DATA pattern16<>+0(SB)/8, $0x0164016401640164
+DATA pattern16<>+8(SB)/8, $0x0164016401640164
+DATA pattern16<>+16(SB)/8, $0x0164016401640164
+DATA pattern16<>+24(SB)/8, $0x0164016401640164
+DATA pattern16<>+32(SB)/8, $0x0164016401640164
+DATA pattern16<>+40(SB)/8, $0x0164016401640164
+DATA pattern16<>+48(SB)/8, $0x0164016401640164
+DATA pattern16<>+56(SB)/8, $0x0164016401640164
 GLOBL pattern16<>(SB), RODATA|NOPTR, $64
 
-DATA pattern17<>+0(SB)/8, $0x0000000000000000
-DATA pattern17<>+8(SB)/8, $0x0000000000000000
-DATA pattern17<>+16(SB)/8, $0x0000000000000000
-DATA pattern17<>+24(SB)/8, $0x0000000000000000
-DATA pattern17<>+32(SB)/8, $0x0000000000000000
-DATA pattern17<>+40(SB)/8, $0x0000000000000000
-DATA pattern17<>+48(SB)/8, $0x0000000000000000
-DATA pattern17<>+56(SB)/8, $0x0000000000000000
+DATA pattern17<>+0(SB)/8, $0x0001271000012710
+DATA pattern17<>+8(SB)/8, $0x0001271000012710
+DATA pattern17<>+16(SB)/8, $0x0001271000012710
+DATA pattern17<>+24(SB)/8, $0x0001271000012710
+DATA pattern17<>+32(SB)/8, $0x0001271000012710
+DATA pattern17<>+40(SB)/8, $0x0001271000012710
+DATA pattern17<>+48(SB)/8, $0x0001271000012710
+DATA pattern17<>+56(SB)/8, $0x0001271000012710
 GLOBL pattern17<>(SB), RODATA|NOPTR, $64
 
-DATA pattern18<>+0(SB)/8, $0x303030303030302d
-DATA pattern18<>+8(SB)/8, $0x3030303030303030
-DATA pattern18<>+16(SB)/8, $0x303030303030302d
-DATA pattern18<>+24(SB)/8, $0x3030303030303030
-DATA pattern18<>+32(SB)/8, $0x303030303030302d
-DATA pattern18<>+40(SB)/8, $0x3030303030303030
-DATA pattern18<>+48(SB)/8, $0x303030303030302d
-DATA pattern18<>+56(SB)/8, $0x3030303030303030
+DATA pattern18<>+0(SB)/8, $0x0000000005f5e100
+DATA pattern18<>+8(SB)/8, $0x0000000005f5e100
+DATA pattern18<>+16(SB)/8, $0x0000000005f5e100
+DATA pattern18<>+24(SB)/8, $0x0000000005f5e100
+DATA pattern18<>+32(SB)/8, $0x0000000005f5e100
+DATA pattern18<>+40(SB)/8, $0x0000000005f5e100
+DATA pattern18<>+48(SB)/8, $0x0000000005f5e100
+DATA pattern18<>+56(SB)/8, $0x0000000005f5e100
 GLOBL pattern18<>(SB), RODATA|NOPTR, $64
 
-DATA pattern19<>+0(SB)/8, $0xf7f6f5f4f3f2f1f0
-DATA pattern19<>+8(SB)/8, $0xfffefdfcfbfaf9f8
-DATA pattern19<>+16(SB)/8, $0xf7f6f5f4f3f2f1f0
-DATA pattern19<>+24(SB)/8, $0xfffefdfcfbfaf9f8
-DATA pattern19<>+32(SB)/8, $0xf7f6f5f4f3f2f1f0
-DATA pattern19<>+40(SB)/8, $0xfffefdfcfbfaf9f8
-DATA pattern19<>+48(SB)/8, $0xf7f6f5f4f3f2f1f0
-DATA pattern19<>+56(SB)/8, $0xfffefdfcfbfaf9f8
+DATA pattern19<>+0(SB)/8, $0x0909090909090909
+DATA pattern19<>+8(SB)/8, $0x0909090909090909
+DATA pattern19<>+16(SB)/8, $0x0909090909090909
+DATA pattern19<>+24(SB)/8, $0x0909090909090909
+DATA pattern19<>+32(SB)/8, $0x0909090909090909
+DATA pattern19<>+40(SB)/8, $0x0909090909090909
+DATA pattern19<>+48(SB)/8, $0x0909090909090909
+DATA pattern19<>+56(SB)/8, $0x0909090909090909
 GLOBL pattern19<>(SB), RODATA|NOPTR, $64
 
-DATA pattern20<>+0(SB)/8, $0x0808080808080808
-DATA pattern20<>+8(SB)/8, $0x0808080808080808
-DATA pattern20<>+16(SB)/8, $0x0808080808080808
-DATA pattern20<>+24(SB)/8, $0x0808080808080808
-DATA pattern20<>+32(SB)/8, $0x0808080808080808
-DATA pattern20<>+40(SB)/8, $0x0808080808080808
-DATA pattern20<>+48(SB)/8, $0x0808080808080808
-DATA pattern20<>+56(SB)/8, $0x0808080808080808
+DATA pattern20<>+0(SB)/8, $0x7ffffffffffffff0
+DATA pattern20<>+8(SB)/8, $0x7ffffffffffffff0
+DATA pattern20<>+16(SB)/8, $0x7ffffffffffffff0
+DATA pattern20<>+24(SB)/8, $0x7ffffffffffffff0
+DATA pattern20<>+32(SB)/8, $0x7ffffffffffffff0
+DATA pattern20<>+40(SB)/8, $0x7ffffffffffffff0
+DATA pattern20<>+48(SB)/8, $0x7ffffffffffffff0
+DATA pattern20<>+56(SB)/8, $0x7ffffffffffffff0
 GLOBL pattern20<>(SB), RODATA|NOPTR, $64
 
-DATA pattern21<>+0(SB)/8, $0x010a010a010a010a
-DATA pattern21<>+8(SB)/8, $0x010a010a010a010a
-DATA pattern21<>+16(SB)/8, $0x010a010a010a010a
-DATA pattern21<>+24(SB)/8, $0x010a010a010a010a
-DATA pattern21<>+32(SB)/8, $0x010a010a010a010a
-DATA pattern21<>+40(SB)/8, $0x010a010a010a010a
-DATA pattern21<>+48(SB)/8, $0x010a010a010a010a
-DATA pattern21<>+56(SB)/8, $0x010a010a010a010a
+DATA pattern21<>+0(SB)/8, $0x000000000000002e
+DATA pattern21<>+8(SB)/8, $0x000000000000002e
+DATA pattern21<>+16(SB)/8, $0x000000000000002e
+DATA pattern21<>+24(SB)/8, $0x000000000000002e
+DATA pattern21<>+32(SB)/8, $0x000000000000002e
+DATA pattern21<>+40(SB)/8, $0x000000000000002e
+DATA pattern21<>+48(SB)/8, $0x000000000000002e
+DATA pattern21<>+56(SB)/8, $0x000000000000002e
 GLOBL pattern21<>(SB), RODATA|NOPTR, $64
 
-DATA pattern22<>+0(SB)/8, $0x0164016401640164
-DATA pattern22<>+8(SB)/8, $0x0164016401640164
-DATA pattern22<>+16(SB)/8, $0x0164016401640164
-DATA pattern22<>+24(SB)/8, $0x0164016401640164
-DATA pattern22<>+32(SB)/8, $0x0164016401640164
-DATA pattern22<>+40(SB)/8, $0x0164016401640164
-DATA pattern22<>+48(SB)/8, $0x0164016401640164
-DATA pattern22<>+56(SB)/8, $0x0164016401640164
+DATA pattern22<>+0(SB)/8, $0x0706050403020100
+DATA pattern22<>+8(SB)/8, $0x0f0e0d0c0b0a0908
+DATA pattern22<>+16(SB)/8, $0x0706050403020100
+DATA pattern22<>+24(SB)/8, $0x0f0e0d0c0b0a0908
+DATA pattern22<>+32(SB)/8, $0x0706050403020100
+DATA pattern22<>+40(SB)/8, $0x0f0e0d0c0b0a0908
+DATA pattern22<>+48(SB)/8, $0x0706050403020100
+DATA pattern22<>+56(SB)/8, $0x0f0e0d0c0b0a0908
 GLOBL pattern22<>(SB), RODATA|NOPTR, $64
 
-DATA pattern23<>+0(SB)/8, $0x0001271000012710
-DATA pattern23<>+8(SB)/8, $0x0001271000012710
-DATA pattern23<>+16(SB)/8, $0x0001271000012710
-DATA pattern23<>+24(SB)/8, $0x0001271000012710
-DATA pattern23<>+32(SB)/8, $0x0001271000012710
-DATA pattern23<>+40(SB)/8, $0x0001271000012710
-DATA pattern23<>+48(SB)/8, $0x0001271000012710
-DATA pattern23<>+56(SB)/8, $0x0001271000012710
+DATA pattern23<>+0(SB)/8, $0x1e1e1e1e1e1e1e1e
+DATA pattern23<>+8(SB)/8, $0x1e1e1e1e1e1e1e1e
+DATA pattern23<>+16(SB)/8, $0x1e1e1e1e1e1e1e1e
+DATA pattern23<>+24(SB)/8, $0x1e1e1e1e1e1e1e1e
+DATA pattern23<>+32(SB)/8, $0x1e1e1e1e1e1e1e1e
+DATA pattern23<>+40(SB)/8, $0x1e1e1e1e1e1e1e1e
+DATA pattern23<>+48(SB)/8, $0x1e1e1e1e1e1e1e1e
+DATA pattern23<>+56(SB)/8, $0x1e1e1e1e1e1e1e1e
 GLOBL pattern23<>(SB), RODATA|NOPTR, $64
 
-DATA pattern24<>+0(SB)/8, $0x0000000005f5e100
-DATA pattern24<>+8(SB)/8, $0x0000000005f5e100
-DATA pattern24<>+16(SB)/8, $0x0000000005f5e100
-DATA pattern24<>+24(SB)/8, $0x0000000005f5e100
-DATA pattern24<>+32(SB)/8, $0x0000000005f5e100
-DATA pattern24<>+40(SB)/8, $0x0000000005f5e100
-DATA pattern24<>+48(SB)/8, $0x0000000005f5e100
-DATA pattern24<>+56(SB)/8, $0x0000000005f5e100
+DATA pattern24<>+0(SB)/8, $0x0101010101010101
+DATA pattern24<>+8(SB)/8, $0x0101010101010101
+DATA pattern24<>+16(SB)/8, $0x0101010101010101
+DATA pattern24<>+24(SB)/8, $0x0101010101010101
+DATA pattern24<>+32(SB)/8, $0x0101010101010101
+DATA pattern24<>+40(SB)/8, $0x0101010101010101
+DATA pattern24<>+48(SB)/8, $0x0101010101010101
+DATA pattern24<>+56(SB)/8, $0x0101010101010101
 GLOBL pattern24<>(SB), RODATA|NOPTR, $64
 
-DATA pattern25<>+0(SB)/8, $0x0909090909090909
-DATA pattern25<>+8(SB)/8, $0x0909090909090909
-DATA pattern25<>+16(SB)/8, $0x0909090909090909
-DATA pattern25<>+24(SB)/8, $0x0909090909090909
-DATA pattern25<>+32(SB)/8, $0x0909090909090909
-DATA pattern25<>+40(SB)/8, $0x0909090909090909
-DATA pattern25<>+48(SB)/8, $0x0909090909090909
-DATA pattern25<>+56(SB)/8, $0x0909090909090909
+DATA pattern25<>+0(SB)/8, $0x0807060504030201
+DATA pattern25<>+8(SB)/8, $0x100f0e0d0c0b0a09
+DATA pattern25<>+16(SB)/8, $0x0807060504030201
+DATA pattern25<>+24(SB)/8, $0x100f0e0d0c0b0a09
+DATA pattern25<>+32(SB)/8, $0x0807060504030201
+DATA pattern25<>+40(SB)/8, $0x100f0e0d0c0b0a09
+DATA pattern25<>+48(SB)/8, $0x0807060504030201
+DATA pattern25<>+56(SB)/8, $0x100f0e0d0c0b0a09
 GLOBL pattern25<>(SB), RODATA|NOPTR, $64
 
-DATA pattern26<>+0(SB)/8, $0x7ffffffffffffff0
-DATA pattern26<>+8(SB)/8, $0x7ffffffffffffff0
-DATA pattern26<>+16(SB)/8, $0x7ffffffffffffff0
-DATA pattern26<>+24(SB)/8, $0x7ffffffffffffff0
-DATA pattern26<>+32(SB)/8, $0x7ffffffffffffff0
-DATA pattern26<>+40(SB)/8, $0x7ffffffffffffff0
-DATA pattern26<>+48(SB)/8, $0x7ffffffffffffff0
-DATA pattern26<>+56(SB)/8, $0x7ffffffffffffff0
+DATA pattern26<>+0(SB)/8, $0x3ff0000000000000
+DATA pattern26<>+8(SB)/8, $0x3ff0000000000000
+DATA pattern26<>+16(SB)/8, $0x3ff0000000000000
+DATA pattern26<>+24(SB)/8, $0x3ff0000000000000
+DATA pattern26<>+32(SB)/8, $0x3ff0000000000000
+DATA pattern26<>+40(SB)/8, $0x3ff0000000000000
+DATA pattern26<>+48(SB)/8, $0x3ff0000000000000
+DATA pattern26<>+56(SB)/8, $0x3ff0000000000000
 GLOBL pattern26<>(SB), RODATA|NOPTR, $64
 
-DATA pattern27<>+0(SB)/8, $0x000000000000002e
-DATA pattern27<>+8(SB)/8, $0x000000000000002e
-DATA pattern27<>+16(SB)/8, $0x000000000000002e
-DATA pattern27<>+24(SB)/8, $0x000000000000002e
-DATA pattern27<>+32(SB)/8, $0x000000000000002e
-DATA pattern27<>+40(SB)/8, $0x000000000000002e
-DATA pattern27<>+48(SB)/8, $0x000000000000002e
-DATA pattern27<>+56(SB)/8, $0x000000000000002e
+DATA pattern27<>+0(SB)/8, $0x4330000000000000
+DATA pattern27<>+8(SB)/8, $0x4330000000000000
+DATA pattern27<>+16(SB)/8, $0x4330000000000000
+DATA pattern27<>+24(SB)/8, $0x4330000000000000
+DATA pattern27<>+32(SB)/8, $0x4330000000000000
+DATA pattern27<>+40(SB)/8, $0x4330000000000000
+DATA pattern27<>+48(SB)/8, $0x4330000000000000
+DATA pattern27<>+56(SB)/8, $0x4330000000000000
 GLOBL pattern27<>(SB), RODATA|NOPTR, $64
-
-DATA pattern28<>+0(SB)/8, $0x0706050403020100
-DATA pattern28<>+8(SB)/8, $0x0f0e0d0c0b0a0908
-DATA pattern28<>+16(SB)/8, $0x0706050403020100
-DATA pattern28<>+24(SB)/8, $0x0f0e0d0c0b0a0908
-DATA pattern28<>+32(SB)/8, $0x0706050403020100
-DATA pattern28<>+40(SB)/8, $0x0f0e0d0c0b0a0908
-DATA pattern28<>+48(SB)/8, $0x0706050403020100
-DATA pattern28<>+56(SB)/8, $0x0f0e0d0c0b0a0908
-GLOBL pattern28<>(SB), RODATA|NOPTR, $64
-
-DATA pattern29<>+0(SB)/8, $0x1e1e1e1e1e1e1e1e
-DATA pattern29<>+8(SB)/8, $0x1e1e1e1e1e1e1e1e
-DATA pattern29<>+16(SB)/8, $0x1e1e1e1e1e1e1e1e
-DATA pattern29<>+24(SB)/8, $0x1e1e1e1e1e1e1e1e
-DATA pattern29<>+32(SB)/8, $0x1e1e1e1e1e1e1e1e
-DATA pattern29<>+40(SB)/8, $0x1e1e1e1e1e1e1e1e
-DATA pattern29<>+48(SB)/8, $0x1e1e1e1e1e1e1e1e
-DATA pattern29<>+56(SB)/8, $0x1e1e1e1e1e1e1e1e
-GLOBL pattern29<>(SB), RODATA|NOPTR, $64
-
-DATA pattern30<>+0(SB)/8, $0x0101010101010101
-DATA pattern30<>+8(SB)/8, $0x0101010101010101
-DATA pattern30<>+16(SB)/8, $0x0101010101010101
-DATA pattern30<>+24(SB)/8, $0x0101010101010101
-DATA pattern30<>+32(SB)/8, $0x0101010101010101
-DATA pattern30<>+40(SB)/8, $0x0101010101010101
-DATA pattern30<>+48(SB)/8, $0x0101010101010101
-DATA pattern30<>+56(SB)/8, $0x0101010101010101
-GLOBL pattern30<>(SB), RODATA|NOPTR, $64
-
-DATA pattern31<>+0(SB)/8, $0x0807060504030201
-DATA pattern31<>+8(SB)/8, $0x100f0e0d0c0b0a09
-DATA pattern31<>+16(SB)/8, $0x0807060504030201
-DATA pattern31<>+24(SB)/8, $0x100f0e0d0c0b0a09
-DATA pattern31<>+32(SB)/8, $0x0807060504030201
-DATA pattern31<>+40(SB)/8, $0x100f0e0d0c0b0a09
-DATA pattern31<>+48(SB)/8, $0x0807060504030201
-DATA pattern31<>+56(SB)/8, $0x100f0e0d0c0b0a09
-GLOBL pattern31<>(SB), RODATA|NOPTR, $64
-
-DATA pattern32<>+0(SB)/8, $0x3ff0000000000000
-DATA pattern32<>+8(SB)/8, $0x3ff0000000000000
-DATA pattern32<>+16(SB)/8, $0x3ff0000000000000
-DATA pattern32<>+24(SB)/8, $0x3ff0000000000000
-DATA pattern32<>+32(SB)/8, $0x3ff0000000000000
-DATA pattern32<>+40(SB)/8, $0x3ff0000000000000
-DATA pattern32<>+48(SB)/8, $0x3ff0000000000000
-DATA pattern32<>+56(SB)/8, $0x3ff0000000000000
-GLOBL pattern32<>(SB), RODATA|NOPTR, $64
-
-DATA pattern33<>+0(SB)/8, $0x4330000000000000
-DATA pattern33<>+8(SB)/8, $0x4330000000000000
-DATA pattern33<>+16(SB)/8, $0x4330000000000000
-DATA pattern33<>+24(SB)/8, $0x4330000000000000
-DATA pattern33<>+32(SB)/8, $0x4330000000000000
-DATA pattern33<>+40(SB)/8, $0x4330000000000000
-DATA pattern33<>+48(SB)/8, $0x4330000000000000
-DATA pattern33<>+56(SB)/8, $0x4330000000000000
-GLOBL pattern33<>(SB), RODATA|NOPTR, $64
 
 // func snappyBlocks(n int, first *byte, dst *byte, dstEnd *byte, src *byte, tables *byte, notes *byte, left int, reach int) (written int, read int)
 // Requires: AVX, AVX2, BMI2, CMOV

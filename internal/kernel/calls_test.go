@@ -84,6 +84,11 @@ func (b batch) callTexts() {
 	marker := Marker{Slots: guarded(b, make([]uint64, b.rows/4+MarkSlack))}
 	text = guarded(b, bytes.Repeat([]byte("12,\"some text\",\n"), b.rows/16))
 	b.run("Marker.CSV", func() { marker.CSV(text, ',') })
+	if c := NewCounter(3); c != nil {
+		rows := guarded(b, bytes.Repeat([]byte("<12><\"a text\">\r\n"), b.rows/16))
+		b.run("Counter.CSV", func() { c.CSV(text, ',', []byte("a,b,c")) })
+		b.run("Counter.SoR", func() { c.SoR(rows) })
+	}
 	text = guarded(b, bytes.Repeat([]byte("<12><\"a text\">\r\n"), b.rows/16))
 	b.run("Marker.SoR", func() { marker.SoR(text) })
 

@@ -31,8 +31,6 @@ var (
 )
 
 func TestMarksAgree(t *testing.T) {
-	defer func(own int) { lightWidth = own }(lightWidth)
-	lightWidth = avx512
 	agree(t, "marks", func(r *rand.Rand, n int) (all []any) {
 		for range 1 + 20_000/n/8 {
 			m := Marker{Slots: make([]uint64, r.Intn(n)+MarkSlack), First: 77<<32 | 78}

@@ -33,7 +33,7 @@ func detect() (fast bool, width int) {
 }
 
 // lightWidth is avx512 if the processor keeps its clock when it uses wide registers, as those with
-// VBMI2 do. On an earlier Xeon, a scan that only finds marks is a tenth faster with AVX2.
+// VBMI2 do, which the wide Marker needs. On an earlier Xeon, AVX2 finds marks a tenth faster.
 var lightWidth = avx512 * int(bit64(cpu.X86.HasAVX512VBMI2))
 
 // Instructions names the instructions that the kernels use in this process.

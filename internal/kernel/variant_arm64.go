@@ -6,6 +6,7 @@ const hasAssembly = true
 
 // These are never called. Member needs a gather, which NEON lacks. Log and Exp must round as
 // package math does, which has other steps here. The callers of Snappy have another decoder.
+// Counter needs PEXT.
 
 const noNEON = "kernel: no assembly for arm64"
 
@@ -16,5 +17,14 @@ func memberBlocks(variant int, n int, m *byte, src *byte, set *byte, base uint64
 func logExpBlocks(variant int, n int, dst *byte, src *byte) { panic(noNEON) }
 
 func snappyBlocks(n int, first *byte, dst *byte, dstEnd *byte, src *byte, tables *byte, notes *byte, left int, reach int) (written int, read int) {
+	panic(noNEON)
+}
+
+func countSoRBlocks(variant int, n int, src *byte, phases *byte) (length int, lines int) {
+	panic(noNEON)
+}
+
+func countCSVBlocks(variant int, n int, src *byte, phases *byte, delimiter uint64, first uint64, last uint64,
+	distance int) (length int, lines int) {
 	panic(noNEON)
 }

@@ -31,6 +31,7 @@ func main() {
 	filters()
 	texts()
 	marks()
+	counts()
 	fields()
 	snappy()
 	unpacking()

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"sync"
+
 	. "github.com/mmcloughlin/avo/build"
 	"github.com/mmcloughlin/avo/gotypes"
 	. "github.com/mmcloughlin/avo/operand"
@@ -35,12 +37,16 @@ func inFrame(c gotypes.Component) Mem {
 	return b.Addr
 }
 
-func (v *variant) newMarker() *marker {
-	k := &marker{
-		variant: v, dst: argument("dst"), src: argument("src"), inside: number(0),
-		lines: inFrame(Return("lines")), special: inFrame(Return("special")),
-	}
+// newReader returns a marker that writes nothing.
+func (v *variant) newReader() *marker {
+	k := &marker{variant: v, src: argument("src"), inside: number(0), lines: inFrame(Return("lines"))}
 	MOVQ(k.inside, k.lines)
+	return k
+}
+
+func (v *variant) newMarker() *marker {
+	k := v.newReader()
+	k.dst, k.special = argument("dst"), inFrame(Return("special"))
 	MOVQ(k.inside, k.special)
 	k.write = either(v, k.scalarWriter, k.vectorWriter)()
 	return k
@@ -52,10 +58,7 @@ func (k *marker) run(body func() (marks, bad word)) {
 	LEAQ(Mem{Base: k.dst, Index: argument("room"), Scale: 8}, last)
 	MOVQ(last, lastSlot)
 	Label(k.name + "_loop")
-	k.block = nil
-	for at := 0; at < 64; at += k.bytes {
-		k.block = append(k.block, k.load(Mem{Base: k.src, Index: k.i, Scale: 1, Disp: at}))
-	}
+	k.loadBlock(k.src, 0)
 	marks, bad := body()
 	k.write(marks)
 	ADDQ(U8(64), k.i)
@@ -72,6 +75,14 @@ func (k *marker) run(body func() (marks, bad word)) {
 	Store(k.dst, Return("slots"))
 	Store(k.i, Return("length"))
 	Store(bad, Return("bad"))
+}
+
+// loadBlock loads the current block of a text, from some bytes on.
+func (k *marker) loadBlock(text reg.Register, from int) {
+	k.block = nil
+	for at := 0; at < 64; at += k.bytes {
+		k.block = append(k.block, k.load(Mem{Base: text, Index: k.i, Scale: 1, Disp: from + at}))
+	}
 }
 
 // scalarWriter writes slots one by one. The first eight and each further four need no branch.
@@ -106,30 +117,25 @@ func (k *marker) scalarWriter() func(marks word) {
 	}
 }
 
-// vectorWriter writes 16 slots at a time. It gathers the positions of the marks as bytes, one
-// binary digit at a time: the digits of all 64 positions are a constant, of which PEXT keeps those
-// of the marks.
+// bytePositions returns the bytes from 0 to 63.
+var bytePositions = sync.OnceValue(func() Mem {
+	data := GLOBL("positions", RODATA|NOPTR)
+	for at := 0; at < 64; at += 8 {
+		DATA(at, U64(0x0706050403020100+0x0101010101010101*uint64(at)))
+	}
+	return data
+})
+
+// vectorWriter writes 16 slots at a time. It needs VBMI2.
 func (k *marker) vectorWriter() func(marks word) {
 	base, step := k.all(8, argument("first")), k.constant(4, 64)
-	var weights []vec
-	for digit := range 6 {
-		weights = append(weights, k.constant(1, 1<<digit))
-	}
+	all := k.load(bytePositions())
 	lower := k.do(VPMOVZXBD, pattern(func(i int) byte { return byte(i / 2) }))
 	twice := [2]vec{lower, k.do(VPADDD, k.constant(4, 8), lower)}
 	return func(marks word) {
-		positions, end := ZMM(), GP64()
-		for digit, weight := range weights {
-			ones, hasDigit := GP64(), K()
-			MOVQ(inWords(^(^uint64(0) / (1<<(1<<digit) + 1))), ones)
-			PEXTQ(marks, ones, ones)
-			KMOVQ(ones, hasDigit)
-			if digit == 0 {
-				VMOVDQU8_Z(weight, hasDigit, positions)
-			} else {
-				VPADDB(weight, positions, hasDigit, positions)
-			}
-		}
+		positions, isMark, end := k.do(VMOVDQA64, all), K(), GP64()
+		KMOVQ(marks, isMark)
+		VPCOMPRESSB(all, isMark, positions) // with zeroing, it waits for the old register on AMD
 		POPCNTQ(marks, end)
 		LEAQ(Mem{Base: k.dst, Index: end, Scale: 8}, end)
 		Label(k.name + "_more")
@@ -158,6 +164,11 @@ func (k *marker) bits(compare func(x vec) word) word {
 }
 
 func (k *marker) bitsOf(c vec) word { return k.bits(func(x vec) word { return k.equal(1, c, x) }) }
+
+// atMost returns a bit for each byte of the block that is not above c.
+func (k *marker) atMost(c vec) word {
+	return k.bits(func(x vec) word { return k.equal(1, k.do(VPMINUB, c, x), x) })
+}
 
 // countLines is bitsOf for line breaks, and counts them.
 func (k *marker) countLines(lines vec) word {
@@ -211,7 +222,7 @@ func markSoR(v *variant) {
 		marks = without(k.bitsOf(closers), in)
 		ORQ(without(afterClosing, marks), bad)
 
-		blank := without(k.bits(func(x vec) word { return v.equal(1, v.do(VPMINUB, space, x), x) }), in)
+		blank := without(k.atMost(space), in)
 		line := k.countLines(lines)
 		ORQ(line, marks)
 		ORQ(line, blank)

@@ -1,0 +1,83 @@
+package kernel
+
+import (
+	"bytes"
+	"math/rand"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// withCounters calls test for each width of registers.
+func withCounters(t *testing.T, test func()) {
+	if NewCounter(2) == nil {
+		t.Skip("the processor has no Counter")
+	}
+	defer func(own int) { lightWidth = own }(lightWidth)
+	for _, lightWidth = range []int{0, lightWidth} {
+		test()
+	}
+}
+
+func TestCounterTakesOnlyFullRegularLines(t *testing.T) {
+	refusedSoR := regexp.MustCompile(`[0-9.][eE]|[0-9]{127}|[^>]\r\n$|[^>\r]\n$`)
+	withCounters(t, func() {
+		r, counted := rand.New(rand.NewSource(1)), 0
+		for i := range 4000 {
+			isSoR, fields, between := i%2 == 0, csvFields, ","
+			if isSoR {
+				fields, between = append(sorFields[:6:6], "<then>"), ""
+			}
+			text := rowsWithFaults(r, 1+r.Intn(2000), fields[:1+r.Intn(len(fields))], between)
+			m := Marker{Slots: make([]uint64, 4000+MarkSlack)}
+			mark := func(text []byte) Marked {
+				if text = slices.Grow(slices.Clip(text), 64); isSoR {
+					return m.SoR(text)
+				}
+				return m.CSV(text, ',')
+			}
+			marks := max(2, mark(text[:bytes.IndexByte(text, '\n')+1]).Slots)
+			length, lines := NewCounter(marks).CSV(text, ',', nil)
+			if isSoR {
+				length, lines = NewCounter(marks).SoR(text)
+			}
+			if lines != bytes.Count(text[:length], []byte{'\n'}) {
+				t.Fatalf("%d lines in %q", lines, text[:length])
+			}
+			for line := range bytes.Lines(text[:length]) {
+				if found := mark(line); found.Bytes != len(line) || found.Slots != marks || isSoR && refusedSoR.Match(line) {
+					t.Fatalf("%q counts as a line of %d marks: %+v", line, marks, found)
+				}
+			}
+			counted += lines
+		}
+		if counted < 20_000 {
+			t.Errorf("only %d lines were counted", counted)
+		}
+	})
+}
+
+func TestCounterStopsWithinTheBlockOfAnOddLine(t *testing.T) {
+	check := func(row, odd string, count func(text []byte) (length, lines int)) {
+		t.Helper()
+		for rows := 20; rows < 20+64; rows++ {
+			before := strings.Repeat(row, rows)
+			length, lines := count([]byte(before + odd + before))
+			if length > len(before) || length < len(before)-64-len(row) || length != lines*len(row) {
+				t.Fatalf("%q after %d bytes: %d lines of %d bytes", odd, len(before), lines, length)
+			}
+		}
+	}
+	withCounters(t, func() {
+		for _, odd := range []string{
+			"\n", "\r\n", "<1>\n", "<1><2><3>\n", "<1><2> \n", "<1><2>\r\r\n", "<1>\r<2>\n", "<1><2E9>\n", "<1><2.e9>\n", "<1><a b>\n",
+			"<1><\"\n\">\n", "<1><" + strings.Repeat("9", 127) + ">\n",
+		} {
+			check("<then><\"1e5 >\">\r\n", odd, NewCounter(3).SoR)
+		}
+		for _, odd := range []string{"\n", "1\n", "1,2,3\n", "a,b\n", "1,\"\n\"\n", "1,2\"\n", "1,\"2\"3\n", "1\r,2\n"} {
+			check("a,\",\"\"b\"\r\n", odd, func(text []byte) (int, int) { return NewCounter(2).CSV(text, ',', []byte("a,b")) })
+		}
+	})
+}
