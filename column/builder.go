@@ -29,6 +29,7 @@ type Builder struct {
 	null  []uint64 // bit i is set if row i is NULL; rows beyond its end are not
 	brief bool     // Arrays have only the statistics that their layout needs
 	lends bool     // see Lend
+	lent  []int64  // the memory of narrow numbers or codes that Lend has returned
 	whole *Array   // has all rows; may be nil
 
 	bools  []bool
@@ -75,6 +76,42 @@ func (b *Builder) Reserve(n int) {
 		b.floats = append(make([]float64, 0, n), b.floats...)
 	}
 }
+
+// Expect prepares a Builder for about n rows in all that are like those so far, so that its buffers
+// need not grow step by step. Finish then copies neither floats nor text if the estimate was good.
+func (b *Builder) Expect(n int) {
+	if n <= b.n || b.n == 0 {
+		return
+	}
+	switch {
+	case b.typ == Bool:
+		b.bools = expect(b.bools, n)
+	case b.typ == Int:
+		b.ints = expect(b.ints, n)
+	case b.typ == Float:
+		b.floats = expect(b.floats, n)
+	case b.times.on:
+		b.times.Numbers, b.times.Codes = expect(b.times.Numbers, n), expect(b.times.Codes, n)
+	case !b.plain:
+		b.codes = expect(b.codes, n)
+	case !b.uuids.on:
+		b.off = expect(b.off, n+1)
+		if text := min(len(b.data)*n/b.n, ChunkText); text > cap(b.data) {
+			b.ReserveText(0, withMargin(text)-len(b.data))
+		}
+	}
+}
+
+// expect returns s with room for about n elements.
+func expect[T any](s []T, n int) []T {
+	if n <= cap(s) {
+		return s
+	}
+	return append(make([]T, 0, withMargin(n)), s...)
+}
+
+// withMargin adds half of what an Array may waste to an estimate.
+func withMargin(n int) int { return n + n/32 }
 
 // ReserveText prepares a Builder for n more plain strings with a total length.
 func (b *Builder) ReserveText(n, bytes int) {

@@ -1,6 +1,10 @@
 package column
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/internal/kernel"
+)
 
 // ExtendInts appends n rows to an INT column, none of them NULL, and returns their slots. Their
 // values are undefined: the caller must set them before the next call.
@@ -133,7 +137,29 @@ func (b *Builder) extendStrings(text []byte, start, end []uint32) {
 		b.codes = b.codes[:b.n]
 		b.toPlain()
 	}
-	b.extendPlain(text, start, end)
+	if nulls > 0 || !b.addsShort(text, start, end) {
+		b.extendPlain(text, start, end)
+	}
+}
+
+// addsShort is extendPlain for short strings that lie apart, none of them NULL, which a kernel
+// copies without a call for each. It returns false for others, or if the buffer must grow first.
+func (b *Builder) addsShort(text []byte, start, end []uint32) bool {
+	const longestMean = 256
+	if len(start) < 2 || start[1] == end[0] {
+		return false
+	}
+	bytes, at := 0, len(b.data)
+	for i, e := range end[:len(start)] {
+		bytes += int(e - start[i])
+	}
+	if bytes > longestMean*len(start) || at+bytes+kernel.Padding > min(cap(b.data), 2*ChunkText) {
+		return false
+	}
+	b.data, b.off = b.data[:at+bytes], extend(b.off, len(start))
+	kernel.Concat(b.data, at, b.off[len(b.off)-len(start):], text, start, end)
+	b.n += len(start)
+	return true
 }
 
 // extendPlain appends plain strings. It copies adjacent ones together.

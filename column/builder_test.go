@@ -3,6 +3,8 @@ package column
 import (
 	"fmt"
 	"math"
+	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -348,4 +350,63 @@ func TestExtendNullsIsAppendNullManyTimes(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestLentAndExpectedArraysHaveTheValuesOfFinishedOnes(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 18))
+	for round := range 200 {
+		typ, limit := []Type{Bool, Int, Float, String}[round%4], int64(1)<<r.IntN(63)
+		dict := []*DictBuilder{nil, NewDictBuilder(0)}[r.IntN(2)]
+		pattern := []string{"%s", "2024-01-1%.1s", "%200s"}[r.IntN(3)]
+		b := NewBuilder(typ, dict).FindTimes(NoKind)
+		b.Brief()
+		for range 4 {
+			want, nulls := make([]Value, 1+r.IntN(700)), []int{0, 10, 100}[r.IntN(3)]
+			for i := range want {
+				n := r.Int64N(limit)
+				text := fmt.Sprintf(pattern, fmt.Sprint(n))
+				want[i] = map[Type]Value{
+					Bool: BoolValue(n%2 == 0), Int: IntValue(-n), Float: FloatValue(float64(n)), String: StringValue(text),
+				}[typ]
+				if r.IntN(100) < nulls {
+					want[i] = Null(typ)
+				}
+			}
+			first := r.IntN(len(want))
+			addApart(b, want[:first])
+			b.Expect(r.IntN(2 * len(want)))
+			addApart(b, want[first:])
+			a := []func() *Array{b.Finish, b.Lend}[r.IntN(2)]()
+			if a.Layout >= Code8 && a.Layout <= Code32 {
+				a.Dict = dict.Partial()
+			}
+			a = a.Owned()
+			addApart(b, want[first:]) // overwrites what was lent
+			b.Lend()
+			for i, v := range want {
+				if got := a.Value(i); got != v {
+					t.Fatalf("round %d: row %d is %v, want %v", round, i, got, v)
+				}
+			}
+		}
+	}
+}
+
+// addApart adds values to b, and strings from a text that has other bytes between them.
+func addApart(b *Builder, values []Value) {
+	var text []byte
+	var start, end []uint32
+	for _, v := range values {
+		if b.Type() != String {
+			b.Append(v)
+			continue
+		}
+		text = append(text, ',')
+		start, text = append(start, uint32(len(text))), append(text, v.Str...)
+		end = append(end, uint32(len(text)))
+		if !v.Valid {
+			end[len(end)-1]--
+		}
+	}
+	b.ExtendStrings(slices.Grow(text, 256), start, end)
 }

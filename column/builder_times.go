@@ -129,7 +129,7 @@ func (b *Builder) finishTimes(a *Array) bool {
 	if !b.brief {
 		a.Stats.Distinct = min(estimateInts(t.Numbers, a.Stats.Nulls), max(0, n.Hi-n.Lo)+int64(len(n.Forms)))
 	}
-	a.setInts(t.Numbers, min(n.Lo, 0), max(n.Hi, 0))
+	a.setInts(t.Numbers, min(n.Lo, 0), max(n.Hi, 0), b.lender())
 	if len(n.Forms) > 1 {
 		a.Forms = slices.Clone(t.Codes)
 	}

@@ -36,14 +36,6 @@ func (b *Builder) Finish() *Array {
 	return a
 }
 
-// Lend is Finish, but plain strings stay in the memory of b: their Array is Reused, and valid until
-// the next row is added.
-func (b *Builder) Lend() *Array {
-	b.lends = true
-	defer func() { b.lends = false }()
-	return b.Finish()
-}
-
 // validity returns the validity bitmap of the rows, or nil if no row is NULL.
 func (b *Builder) validity() []byte {
 	if b.FirstNull() < 0 {
@@ -91,6 +83,12 @@ func (b *Builder) firstValid() int {
 // fillNulls sets the slots of the NULL rows to v.
 func fillNulls[T any](s []T, null []uint64, v T) {
 	for i, w := range null {
+		if ^w == 0 {
+			for k := range 64 {
+				s[i*64+k] = v
+			}
+			continue
+		}
 		for ; w != 0; w &= w - 1 {
 			s[i*64+bits.TrailingZeros64(w)] = v
 		}
@@ -128,7 +126,7 @@ func (b *Builder) finishInts(a *Array) {
 		a.Stats.Distinct = int64(span) + 1
 	}
 	fillNulls(b.ints, b.null, 0)
-	a.setInts(b.ints, lo, hi)
+	a.setInts(b.ints, lo, hi, b.lender())
 }
 
 func (b *Builder) finishFloats(a *Array) {
@@ -140,6 +138,10 @@ func (b *Builder) finishFloats(a *Array) {
 		a.Stats.Distinct = estimateFloats(b.floats, a.Stats.Nulls)
 	}
 	fillNulls(b.floats, b.null, 0)
+	if b.lender() != nil {
+		a.F64, a.Transient, a.Reused = b.floats, true, true
+		return
+	}
 	if free := cap(b.floats) - b.n; free <= b.n/16 { // the Array may have this memory
 		a.F64, b.floats, b.room = b.floats, nil, cap(b.floats)
 		return

@@ -25,7 +25,7 @@ func (b *Builder) finishStrings(a *Array) {
 	b.times.first = b.times.first[:0]
 	switch {
 	case first < 0:
-		a.Layout, a.Off, a.Data = Plain, make([]int32, b.n+1), []byte{}
+		a.Layout, a.Off, a.Data = Plain, b.emptyStrings(a), []byte{}
 		return
 	case b.times.on && b.finishTimes(a), b.uuids.on && b.finishUUIDs(a, first):
 		return
@@ -84,10 +84,10 @@ func (b *Builder) finishCodes(a *Array, first int) {
 	fillNulls(b.codes, b.null, 0)
 	switch {
 	case top <= math.MaxUint8:
-		a.Layout, a.C8 = Code8, make([]uint8, b.n)
+		a.Layout, a.C8 = Code8, slotsFor[uint8](a, b.lender())
 		kernel.Convert(a.C8, b.codes)
 	case top <= math.MaxUint16:
-		a.Layout, a.C16 = Code16, make([]uint16, b.n)
+		a.Layout, a.C16 = Code16, slotsFor[uint16](a, b.lender())
 		kernel.Convert(a.C16, b.codes)
 	default:
 		a.Layout, a.C32 = Code32, slices.Clone(b.codes)

@@ -2,7 +2,6 @@ package column
 
 import (
 	"fmt"
-	"math"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
@@ -104,7 +103,7 @@ func NarrowInts(vals []int64, valid []byte) *Array {
 	if len(vals) > 0 {
 		lo, hi = kernel.MinMax(vals)
 	}
-	a.setInts(vals, lo, hi)
+	a.setInts(vals, lo, hi, nil)
 	return a
 }
 
@@ -136,23 +135,6 @@ func lookUp[T any](values []T, codes []uint32) []T {
 }
 
 // setInts sets the values of an INT array. lo and hi are their minimum and maximum.
-func (a *Array) setInts(vals []int64, lo, hi int64) {
-	switch {
-	case lo >= math.MinInt8 && hi <= math.MaxInt8:
-		a.Layout, a.I8 = Int8, make([]int8, a.N)
-		kernel.Convert(a.I8, vals)
-	case lo >= math.MinInt16 && hi <= math.MaxInt16:
-		a.Layout, a.I16 = Int16, make([]int16, a.N)
-		kernel.Convert(a.I16, vals)
-	case lo >= math.MinInt32 && hi <= math.MaxInt32:
-		a.Layout, a.I32 = Int32, make([]int32, a.N)
-		kernel.Convert(a.I32, vals)
-	default:
-		a.Layout, a.I64 = Int64, make([]int64, a.N)
-		copy(a.I64, vals)
-	}
-}
-
 // NarrowCodes is NarrowInts for a STRING Array of codes into d.
 func NarrowCodes(codes []uint32, valid []byte, d *Dict) *Array {
 	a := rows(String, len(codes), valid)
