@@ -141,7 +141,7 @@ func (q *query) feed(n plan.Node, s sink) error {
 	case *plan.Scan:
 		return q.scan(n, n, s)
 	case *plan.Read:
-		return q.read(n, nil, s)
+		return q.read(n, nil, nil, s)
 	case *plan.Values:
 		return q.run(n, &values{fields: n.Columns, rows: n.Rows}, s)
 	case *plan.Filter:

@@ -34,13 +34,17 @@ type readChunk struct {
 	done   chan struct{}
 }
 
-// read runs n into s. Unless cond is nil, s discards the rows for which that is not true.
-func (q *query) read(n *plan.Read, cond plan.Expr, s sink) error {
+// read runs n into s. Unless cond is nil, s begins with a filter that discards the rows for which
+// that is not true.
+func (q *query) read(n *plan.Read, cond plan.Expr, filter *filterSink, s sink) error {
 	workers, taken := q.reserveReaders(n, q.threads)
 	defer q.opt.Memory.Shrink(taken)
 	ctx, cancel := context.WithCancel(context.WithValue(q.ctx, readersKey{}, readers{workers, mayStop(s)}))
 	r := &reading{done: make([]chan struct{}, workers), chunks: map[int]chan readChunk{}, ended: make(chan struct{})}
 	lends := lendingTo(s) == lendAll || lendToTopK(s)
+	if filter != nil {
+		filter.copies = !lends
+	}
 	stream := n.File.Stream
 	if file, ok := n.File.(plan.PrefilteredStreamer); ok {
 		f := q.prefilter(ctx, n, cond)
@@ -53,7 +57,8 @@ func (q *query) read(n *plan.Read, cond plan.Expr, s sink) error {
 	defer cancel()
 	task.Go(&running, func() error {
 		return stream(ctx, n.Sample, func(number, rows int, arrays []*column.Array) error {
-			for i := 0; i < len(arrays) && !lends; i++ {
+			owns := !lends && (filter == nil || filter.passesMany.Load())
+			for i := 0; i < len(arrays) && owns; i++ {
 				arrays[i] = arrays[i].Owned()
 			}
 			c := readChunk{rows, arrays, make(chan struct{})}

@@ -16,6 +16,10 @@ type filterSink struct {
 	memory *Memory
 	down   sink
 	kept   keptWorkers
+
+	// If copies is set, its source may lend arrays that down may not borrow, as long as few rows pass.
+	copies     bool
+	passesMany atomic.Bool
 }
 
 func (q *query) filter(n *plan.Filter, s sink) error {
@@ -24,7 +28,7 @@ func (q *query) filter(n *plan.Filter, s sink) error {
 	})
 	f.down = s
 	if read, ok := n.Input.(*plan.Read); ok {
-		return q.read(read, n.Cond, q.observe(read, n, f))
+		return q.read(read, n.Cond, f, q.observe(read, n, f))
 	}
 	return q.feed(n.Input, q.observe(n.Input, n, f))
 }
@@ -34,7 +38,7 @@ func (f *filterSink) worker(w int) (sinkWorker, error) {
 }
 
 func (f *filterSink) newWorker() streamingWorker {
-	fw := &filterWorker{cond: f.cond.New()}
+	fw := &filterWorker{f: f, cond: f.cond.New()}
 	fw.room = vector.NewRoom(f.memory, fw.run)
 	return fw
 }
@@ -43,6 +47,7 @@ func (f *filterSink) finish(ctx context.Context) error { return f.down.finish(ct
 
 type filterWorker struct {
 	sinkWorker // downstream
+	f          *filterSink
 	cond       *eval.Evaluator
 	room       *vector.Room
 }
@@ -55,7 +60,14 @@ func (f *filterWorker) run(b *vector.Batch) error {
 	if err != nil || len(sel) == 0 {
 		return err
 	}
+	copies := f.f.copies && b.HasReused()
+	if copies && len(sel) > 1+b.Len()/fewRows {
+		f.f.passesMany.Store(true)
+	}
 	b.Select(sel)
+	if copies {
+		b = b.Copy()
+	}
 	return f.sinkWorker.push(b)
 }
 

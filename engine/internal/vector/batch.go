@@ -469,7 +469,7 @@ func (b *Batch) Retain() *Batch {
 	}
 	k := &Batch{Seq: b.Seq, Losses: b.Losses, Place: b.Place, n: b.n, rows: make([]selection, 1)}
 	k.arrays, k.vecs = make([]*column.Array, len(b.cols)), make([]*Vec, len(b.cols))
-	ranges, copies := false, slices.ContainsFunc(b.arrays, func(a *column.Array) bool { return a != nil && a.Reused })
+	ranges, copies := false, b.HasReused()
 	for i := range b.cols {
 		a, lo, sel, ok := b.AnyArray(i)
 		if b.IsNested(i) && (!ok || sel != nil) && k.rows[0].lo == 0 && b.Nested(i).IsLight() {
@@ -491,6 +491,11 @@ func (b *Batch) Retain() *Batch {
 		k.unload(len(b.cols))
 	}
 	return k
+}
+
+// HasReused reports whether b refers to an array that is Reused.
+func (b *Batch) HasReused() bool {
+	return slices.ContainsFunc(b.arrays, func(a *column.Array) bool { return a != nil && a.Reused })
 }
 
 // isGatheredFast reports whether some rows of a cost less as an array than as a vector.

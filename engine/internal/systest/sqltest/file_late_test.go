@@ -61,6 +61,10 @@ func TestFiltersAndLimitsOfAStreamGiveWhatATableGives(t *testing.T) {
 		"SELECT UPPER(c4), c0 + 1 FROM $ WHERE c6 = 1 ORDER BY c2, c3, c0 LIMIT 30",
 		"SELECT c4, c3 FROM $ ORDER BY c0 DESC LIMIT 3",
 		"FROM $ ORDER BY c6, c4 LIMIT 3",
+		// The filter copies the first rows that pass, and the reader all once many do.
+		"FROM $ WHERE c0 % 100 = 1 OR c0 BETWEEN 20000 AND 21000 ORDER BY c1, c0",
+		"SELECT c2, c4, SUM(c0) OVER (PARTITION BY c3 ORDER BY c0) FROM $ WHERE c0 % 50 = 1 ORDER BY c0",
+		"SELECT c1, c2, c3, c4 FROM RANGE(1000000) r(i) JOIN $ ON i = c0 WHERE c1 < 50 ORDER BY i",
 	}
 	for i, format := range []string{"sor", "csv", "jsonl"} {
 		for j, odd := range []map[int]string{nil, {0: "0.5", 2: `"2024-01-05 10:00"`}, {1: "1e999", 4: `"x`}} {
