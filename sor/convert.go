@@ -41,14 +41,16 @@ func (w *worker) convert(v *vector) bool {
 			late = late[1:]
 		} else if w.defers(v, j) {
 			continue
-		} else {
+		} else if !w.lags(j) {
 			padWithNulls(w.builders[j], before)
 		}
 		switch {
 		case isLate:
 			w.giveUp = !w.classifyStrings(j)
 		case w.ignores(j):
-			w.builders[j].ExtendBools(v.n)
+			if !w.lags(j) {
+				w.builders[j].ExtendBools(v.n)
+			}
 			w.giveUp = w.hasTooLarge(j)
 		case t == column.Bool:
 			w.bools(j)
@@ -234,6 +236,10 @@ func (w *worker) classifyStrings(j int) bool {
 // strings reads a STRING column that has passed classifyStrings.
 func (w *worker) strings(j int) {
 	v := &w.scanner.vector
+	if w.unused[j] && !w.kinds[j].IsNumber() && !w.needsCasts(j) {
+		w.builders[j].ExtendBools(v.n)
+		return
+	}
 	starts, ends := w.starts[:v.n], w.ends[:v.n]
 	quoted := v.values(j, 0, starts, ends)
 	if w.giveUp = w.kinds[j].IsNumber() && !w.checkDigits(j, starts, ends); w.giveUp {

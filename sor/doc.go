@@ -24,7 +24,8 @@
 // writes rows so that they read back equal.
 //
 // A kernel finds the fields of some hundred rows (scan_marks.go), which are then converted a column
-// at a time (convert.go). Irregular rows take a slow path, which defines each format.
+// at a time (convert.go). Irregular rows take a slow path, which defines each format. A read of no
+// column only counts the regular ones (scan_count.go).
 //
 // The decimal separator and the order of day and month are decided once for each column of an
 // input, also if the caller gives its type (spelling.go).

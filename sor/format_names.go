@@ -258,12 +258,12 @@ func (rd *reader) plain(text []byte) (_ []byte, doubts []string) {
 	if o.Separator == "" {
 		o.Separator = string([]byte{l.Delimiter})
 	}
-	h := head{}
+	returns := false
 	if !o.CSVOptions.rewrites() {
 		rd.findEscape(rest)
-		h = newHead(rest, l.Delimiter)
+		returns = bytes.IndexByte(rest, '\r') >= 0 && newHead(rest, l.Delimiter).returns
 	}
-	if !o.rewrites() && !h.returns {
+	if !o.rewrites() && !returns {
 		return text, doubts
 	}
 	doubts = append(doubts, o.settleQuotedNulls(text)...)

@@ -79,16 +79,18 @@ func (h *head) widthAboveNotes() int {
 // splitRows splits up to limit rows of text at a delimiter.
 func splitRows(text []byte, delimiter byte, limit int) head {
 	h, f, widths := head{text: text}, csvText{delimiter: delimiter}, map[int]int{}
+	var spare []field
 	for at := 0; at < len(text) && len(h.rows) < limit; {
 		line := text[at:]
 		n := f.end(line, true)
 		place := span{at, at + min(n+1, len(line))}
 		at = place.hi
 		h.returns = h.returns || n < len(line) && line[n] == '\r'
-		fields, err := f.split(line[:n], nil)
+		fields, err := f.split(line[:n], spare[:0])
 		if err != nil || len(fields) == 0 {
 			continue
 		}
+		spare = fields
 		row := make([]headField, len(fields))
 		for i, v := range fields {
 			t := line[v.start:v.end]

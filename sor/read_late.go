@@ -75,12 +75,13 @@ func (w *worker) chooseLate() {
 		l.wait--
 		return
 	}
+	offset := w.block.offset + int64(w.scanner.at(0)-w.block.lo) - w.rd.layout.Start
 	for j, b := range l.copies {
 		if b != nil {
 			b.Truncate(0) // the last vector may have given up
 		}
 		isPlainText := w.types[j] == column.String && w.kinds[j] == column.NoKind
-		if isPlainText && l.filter.IsLate(j) && w.isConvertedOnce(j) {
+		if isPlainText && l.filter.IsLate(j, offset) && w.isConvertedOnce(j) {
 			l.cols = append(l.cols, j)
 		}
 	}

@@ -19,7 +19,7 @@ type multiples int64
 
 func (multiples) Columns() []int      { return []int{1} }
 func (multiples) HasTimes(int) bool   { return false }
-func (multiples) IsLate(col int) bool { return col != 1 }
+func (multiples) IsLate(col int, _ int64) bool { return col != 1 }
 
 func (m multiples) keeps(v column.Value) bool { return v.Valid && v.Int%int64(m) == 0 }
 

@@ -11,7 +11,7 @@ import (
 
 const (
 	pad        = 64        // padding around a block's text, for wide loads
-	blockBytes = 256 << 10 // usual text of a block; fits the second-level cache
+	blockBytes = 128 << 10 // usual text of a block; shares the second-level cache with builders
 	overshoot  = 4 << 10   // bytes read at a time after the end of a part, to complete its last row
 )
 

@@ -19,6 +19,7 @@ type part struct {
 	prev   <-chan *runningTotal
 	next   chan<- *runningTotal
 	done   func() // releases the memory of the blocks
+	bytes  int64  // about the length of its text, or 0 if that is unknown
 	number int    // set for a part of a readoptions.Hand
 }
 
@@ -99,7 +100,7 @@ func (r *ranges) take(ctx context.Context, lines *lineReader) (part, error) {
 	r.mu.Unlock()
 
 	lines.reset(&sourceReader{source: r.source, pos: lo}, lo, hi)
-	p.blocks, p.done = lines, release
+	p.blocks, p.bytes, p.done = lines, hi-lo, release
 	if lo > 0 {
 		if _, err := lines.skipLine(ctx); err != nil {
 			return part{}, err
@@ -213,7 +214,7 @@ func (s *stream) run(ctx context.Context, r io.Reader, from int64, o *Options, t
 			return before, err
 		}
 		used := lines.buf
-		p := part{blocks: &pieces{rest: b, targetBytes: o.block}, done: func() { s.free <- used }}
+		p := part{blocks: &pieces{rest: b, targetBytes: o.block}, bytes: b.size, done: func() { s.free <- used }}
 		s.relay.link(&p)
 		select {
 		case s.parts <- p:

@@ -46,7 +46,7 @@ func (rd *reader) runWorkers(ctx context.Context, state *runningTotal, chunk int
 	g, gctx := task.WithContext(ctx)
 	var source parts
 	var start *task.SlowStart
-	workers := rd.workers
+	workers, first := rd.workers, rd.workers
 	switch {
 	case rd.o.SQL.Hooks.Hand != nil:
 		st := newStream(state, workers+1)
@@ -56,7 +56,9 @@ func (rd *reader) runWorkers(ctx context.Context, state *runningTotal, chunk int
 		r := rd.ranges(state, chunk)
 		defer rd.prefetchRanges(ctx, r).Close()
 		source, workers = r, int(min(int64(workers), r.count()))
-		if r.remote != nil && rd.o.SQL.Hooks.MayStop {
+		if r.remote == nil {
+			first = workersFor(r.end - r.pos)
+		} else if rd.o.SQL.Hooks.MayStop {
 			start = task.NewSlowStart(workers) // each would fetch a part
 		}
 	default:
@@ -69,14 +71,16 @@ func (rd *reader) runWorkers(ctx context.Context, state *runningTotal, chunk int
 			return err
 		})
 	}
-	for w := range workers {
+	var all *crew
+	all = newCrew(workers, func(w int) {
 		g.Work(gctx, func(ctx context.Context) error {
 			if !start.Wait(ctx, w) {
 				return ctx.Err()
 			}
-			return newWorker(rd).run(ctx, source, start)
+			return newWorker(rd).run(ctx, source, start, all)
 		})
-	}
+	})
+	all.growTo(first)
 	err = g.Wait()
 	return before, err
 }

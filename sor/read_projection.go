@@ -46,6 +46,9 @@ func (w *worker) ignores(j int) bool {
 	return w.unused[j] && w.open(j) && w.rd.layout.Format != JSON && !w.awaitsSeparator
 }
 
+// lags reports whether the builder of column j need not even count the rows: the first does that.
+func (w *worker) lags(j int) bool { return j > 0 && w.ignores(j) && len(w.notNull) == 0 }
+
 // hasTooLarge reports whether a field of column j in the vector is a number of SoR that is beyond
 // FLOAT. That drops its row, whether the column is used or not.
 func (w *worker) hasTooLarge(j int) bool {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
@@ -59,31 +60,33 @@ func (a *account) close() {
 
 // worker makes chunks from parts, one part after the other.
 type worker struct {
-	rd       *reader
-	o        *Options
-	ctx      context.Context // the context of the part
-	err      error           // ends the read
-	memory   account
-	made     int64 // bytes of the part's chunks
-	sparse   int64 // bytes of emitted chunks, beyond sparseText times their text
-	rowBytes int64 // bytes of a row in the builders, without text
-	most     int   // greatest number of rows in a chunk
-	types    []column.Type
-	kinds    []column.TextKind
-	rounded  sqltype.Kinds // see Schema.roundedKinds
-	unused   []bool        // see Use
-	notNull  []int         // see notNullColumns
-	builders []*column.Builder
-	files    []*column.Builder // build the columns whose values depend on the file
-	lines    *lineReader
-	tally    tally
-	limit    problemLimit // for the problems of the tally
-	chunks   []Chunk      // the chunks of the part, without their numbers
-	base     int64        // line breaks of the part before the block
-	block    *block
-	current  int // the position in the block of the row whose value is being converted
+	rd        *reader
+	o         *Options
+	ctx       context.Context // the context of the part
+	err       error           // ends the read
+	memory    account
+	made      int64 // bytes of the part's chunks
+	sparse    int64 // bytes of emitted chunks, beyond sparseText times their text
+	rowBytes  int64 // bytes of a row in the builders, without text
+	most      int   // greatest number of rows in a chunk
+	types     []column.Type
+	kinds     []column.TextKind
+	rounded   sqltype.Kinds // see Schema.roundedKinds
+	unused    []bool        // see Use
+	notNull   []int         // see notNullColumns
+	builders  []*column.Builder
+	files     []*column.Builder // build the columns whose values depend on the file
+	lines     *lineReader
+	tally     tally
+	limit     problemLimit // for the problems of the tally
+	chunks    []Chunk      // the chunks of the part, without their numbers
+	partBytes int64        // see part.bytes; 0 once the builders expect its rows
+	base      int64        // line breaks of the part before the block
+	block     *block
+	current   int // the position in the block of the row whose value is being converted
 
 	scanner scanner
+	counter *kernel.Counter       // nil unless rows are only counted
 	unread  [vectorRows / 8]uint8 // a bit for each field that a kernel has not read
 	tail    bool                  // each row ends with a delimiter, after the last column
 	checks  bool                  // the text has strings that may not be valid; see checkBytes
@@ -145,14 +148,6 @@ func newWorker(rd *reader) *worker {
 		if w.unused[i] && f.Type == column.String || w.ignores(i) {
 			b = column.NewBuilder(column.Bool, nil) // the builder only counts the rows
 		}
-		if o := &rd.o; o.isQuerySlice() { // growing would take as long as parsing
-			rows := int(min(o.total(rd.in.source.Size())/max(o.Schema.RowBytes, 1), int64(o.ChunkRows))) * 9 / 8
-			b.Reserve(rows)
-			if b.Type() == column.Bool {
-				b.ExtendBools(rows)
-				b.Truncate(0)
-			}
-		}
 		hasText := f.Type == column.String && !w.unused[i] && rd.layout.Format != SoR
 		mayHaveAmounts := rd.schema.hasGivenNumbers(i) && rd.layout.repairs()
 		w.checks = w.checks || hasText || mayHaveAmounts
@@ -173,11 +168,12 @@ func newWorker(rd *reader) *worker {
 	w.starts, w.ends = make([]uint32, w.scanner.room), make([]uint32, w.scanner.room)
 	w.setLimit()
 	w.useFilter()
+	w.useCounter()
 	return w
 }
 
 // run reads parts until there are no more.
-func (w *worker) run(ctx context.Context, source parts, start *task.SlowStart) error {
+func (w *worker) run(ctx context.Context, source parts, start *task.SlowStart, all *crew) error {
 	defer w.memory.close()
 	for {
 		p, err := source.take(ctx, w.lines)
@@ -188,6 +184,7 @@ func (w *worker) run(ctx context.Context, source parts, start *task.SlowStart) e
 		if err != nil {
 			return err
 		}
+		w.partBytes = p.bytes
 		if err := w.read(ctx, p.blocks); err != nil {
 			return err
 		}
@@ -199,6 +196,7 @@ func (w *worker) run(ctx context.Context, source parts, start *task.SlowStart) e
 			return err
 		}
 		start.Advance()
+		all.grow()
 	}
 }
 
@@ -373,8 +371,28 @@ func (w *worker) rows() bool {
 	if w.builders[0].Len() >= w.most {
 		w.cut(false)
 	}
+	w.expectPart(v)
 	w.setLimit()
 	return true
+}
+
+// expectPart prepares the builders for the rest of the part, once enough of its rows have shown
+// what these are like. Growing step by step would touch five times as much memory.
+func (w *worker) expectPart(v *vector) {
+	const enough = 1 << 10
+	rows := int64(w.builders[0].Len())
+	if w.partBytes == 0 || rows < enough {
+		return
+	}
+	read := w.tally.bytes + int64(v.lines[v.n-1].hi+1-w.block.lo)
+	budgeted := w.partBytes / max(w.rd.schema.RowBytes, 1) * 9 / 8
+	n := min(rows*w.partBytes/read, budgeted, int64(w.most))
+	for j, b := range w.builders {
+		if j == 0 || !w.lags(j) {
+			b.Expect(int(n))
+		}
+	}
+	w.partBytes = 0
 }
 
 // odd implements rowSink.

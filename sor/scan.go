@@ -12,6 +12,8 @@ type scanner struct {
 	breaks  int      // line breaks in the rows so far of the block
 	fields  []field  // the fields of the last odd row
 
+	count func(text []byte) (length, rows int) // see worker.countRows; may be nil
+
 	openRows bool // a row had several lines
 
 	partial bool // the text may end within a row

@@ -37,6 +37,9 @@ func (f csvText) scan(s *scanner, buf []byte, lo, hi int) bool { return s.scanMa
 func (s *scanner) scanMarks(f marker, buf []byte, lo, hi int) bool {
 	s.begin(buf, lo)
 	for s.start < hi {
+		if s.skipCounted(hi) {
+			continue
+		}
 		free := s.slots[s.row+1:][:(s.limit-s.n)*s.stride+kernel.MarkSlack]
 		found := f.mark(&s.vector, kernel.Marker{Slots: free, First: s.mark(s.start)}, buf[s.start:hi])
 		needsOdd, more := s.addMarked(free[:found.Slots], found)

@@ -131,6 +131,8 @@ type Options struct {
 	part   int // bytes of a part, for tests
 	vector int // rows of a vector, for tests
 	head   int // rows that a survey begins with, for tests
+
+	marksAll bool // no rows are only counted, for tests
 }
 
 // OnError says what a Read does with a malformed row.

@@ -101,6 +101,9 @@ func (s *stream) StreamWith(
 	o.Use.Shapeless, o.SQL.Hooks.NewRowFilter = leaves.shapeless, s.newRowFilters(scan, leaves, f)
 	o.ChunkRows, o.Use.Borrows = streamRows, true
 	o.Threads, o.SQL.Hooks.MayStop = exec.Readers(ctx, o.Threads), exec.MayStop(ctx)
+	if len(leaves.read) == 0 && !o.SQL.Hooks.MayStop && s.maxRows == 0 {
+		o.ChunkRows = column.ChunkRows // they take no memory, and handing a chunk over takes time
+	}
 	if s.maxRows > 0 {
 		o.Threads = 1 // one thread shows the query all rows before the limit is reached
 	}

@@ -48,8 +48,15 @@ func (f *rowFilter) Columns() []int { return f.cols }
 
 func (f *rowFilter) HasTimes(col int) bool { return f.Kinds().At(col).Of.IsTime() }
 
-// IsLate waits for the first values of a column, which decide whether it has times.
-func (f *rowFilter) IsLate(col int) bool { return f.late[col] != nil && f.late[col].Load() }
+// IsLate waits for the first values of a column, which decide whether it has times. If the sample
+// had enough of them, the rows after it need not wait.
+func (f *rowFilter) IsLate(col int, offset int64) bool {
+	if f.late[col] == nil {
+		return false
+	}
+	isAfterSample := offset >= f.first*(f.rowBytes+1)
+	return f.late[col].Load() || isAfterSample && f.times.Profile(col).First.IsSettled()
+}
 
 func (f *rowFilter) Keep(rows int, arrays []*column.Array) (kept []int32, ok bool) {
 	for i, at := range f.positions {
