@@ -387,8 +387,8 @@ func (w *worker) expectPart(v *vector) {
 	read := w.tally.bytes + int64(v.lines[v.n-1].hi+1-w.block.lo)
 	budgeted := w.partBytes / max(w.rd.schema.RowBytes, 1) * 9 / 8
 	n := min(rows*w.partBytes/read, budgeted, int64(w.most))
-	for j, b := range w.builders {
-		if j == 0 || !w.lags(j) {
+	for _, b := range w.builders {
+		if int64(b.Len()) == rows { // the rows of one that has fallen behind are no sample
 			b.Expect(int(n))
 		}
 	}
