@@ -15,7 +15,7 @@ func (b *Builder) Lend() *Array {
 	return b.Finish()
 }
 
-// lender returns the Builder whose memory may have the numbers or codes of the next Array: b or nil.
+// lender returns b if the numbers or codes of the next Array may stay in its memory, and else nil.
 func (b *Builder) lender() *Builder {
 	if b.lends && b.brief {
 		return b

@@ -17,8 +17,8 @@ import (
 // multiples is a RowFilter that keeps the rows whose column 1 is a multiple of a number.
 type multiples int64
 
-func (multiples) Columns() []int      { return []int{1} }
-func (multiples) HasTimes(int) bool   { return false }
+func (multiples) Columns() []int               { return []int{1} }
+func (multiples) HasTimes(int) bool            { return false }
 func (multiples) IsLate(col int, _ int64) bool { return col != 1 }
 
 func (m multiples) keeps(v column.Value) bool { return v.Valid && v.Int%int64(m) == 0 }

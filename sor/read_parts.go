@@ -100,3 +100,22 @@ func (rd *reader) runStream(ctx context.Context, st *stream, targetBytes int, la
 	}
 	return st.run(ctx, &interrupted{ctx, text}, rd.from(), &rd.o, targetBytes)
 }
+
+// expectPart prepares the builders for the rest of the part, once enough of its rows have shown
+// what these are like. Growing step by step would touch five times as much memory.
+func (w *worker) expectPart(v *vector) {
+	const enough = 1 << 10
+	rows := int64(w.builders[0].Len())
+	if w.partBytes == 0 || rows < enough {
+		return
+	}
+	read := w.tally.bytes + int64(v.lines[v.n-1].hi+1-w.block.lo)
+	budgeted := w.partBytes / max(w.rd.schema.RowBytes, 1) * 9 / 8
+	n := min(rows*w.partBytes/read, budgeted, int64(w.most))
+	for _, b := range w.builders {
+		if int64(b.Len()) == rows { // the rows of one that has fallen behind are no sample
+			b.Expect(int(n))
+		}
+	}
+	w.partBytes = 0
+}

@@ -376,25 +376,6 @@ func (w *worker) rows() bool {
 	return true
 }
 
-// expectPart prepares the builders for the rest of the part, once enough of its rows have shown
-// what these are like. Growing step by step would touch five times as much memory.
-func (w *worker) expectPart(v *vector) {
-	const enough = 1 << 10
-	rows := int64(w.builders[0].Len())
-	if w.partBytes == 0 || rows < enough {
-		return
-	}
-	read := w.tally.bytes + int64(v.lines[v.n-1].hi+1-w.block.lo)
-	budgeted := w.partBytes / max(w.rd.schema.RowBytes, 1) * 9 / 8
-	n := min(rows*w.partBytes/read, budgeted, int64(w.most))
-	for _, b := range w.builders {
-		if int64(b.Len()) == rows { // the rows of one that has fallen behind are no sample
-			b.Expect(int(n))
-		}
-	}
-	w.partBytes = 0
-}
-
 // odd implements rowSink.
 func (w *worker) odd(at int, line []byte, fields []field) (taken, more bool) {
 	if w.rd.layout.Format == CSV {

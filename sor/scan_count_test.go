@@ -15,13 +15,15 @@ import (
 func mostlyRegular(r *rand.Rand, format Format, rows int) string {
 	header, pattern := "name,n,x", "%s,%d,%.2f"
 	texts := []string{"word", "next", `"a,b"`, "", `"5"" wide"`}
-	odd := []string{"", " ", header, "a", "a,1", "a,1,2,", "a,1,2,3", "\"a\nb\",1,2", "\"a,1,2\nb\",1,2", `5" wide,1,2`, "a,b,c"}
+	odd := []string{
+		"", " ", header, "a", "a,1", "a,1,2,", "a,1,2,3", "\"a\nb\",1,2", "\"a,1,2\nb\",1,2", `5" wide,1,2`, "a,b,c",
+	}
 	if format == SoR {
 		header, pattern = "<a><2><2.5>", "<%s><%d><%.2f>"
 		texts = []string{"word", "next", `"<a> 1e999"`, ""}
 		odd = []string{
-			"", " ", "<a>", "<a><1><2> ", "<a> <1><2>", "<a b><1><2>", "<a><1><2", "<a><1><1e999>", "<a><1><1.E999>", "<a><b><c>",
-			"<a><1><" + strings.Repeat("9", 310) + ">", "<a><1><2>x",
+			"", " ", "<a>", "<a><1><2> ", "<a> <1><2>", "<a b><1><2>", "<a><1><2", "<a><1><1e999>", "<a><1><1.E999>",
+			"<a><b><c>", "<a><1><" + strings.Repeat("9", 310) + ">", "<a><1><2>x",
 		}
 	}
 	odd = append(odd, fmt.Sprintf(pattern, strings.Repeat("long", 200), 1, 2.0))
@@ -63,7 +65,8 @@ func TestCountedRowsGiveTheReportOfMarkedOnes(t *testing.T) {
 		got, gotRows, gotFailure := read(false)
 		want, wantRows, wantFailure := read(true)
 		if !reflect.DeepEqual(got, want) || gotRows != wantRows || gotFailure != wantFailure {
-			t.Fatalf("round %d: %d rows, %+v, %s\nwant %d, %+v, %s", round, gotRows, got, gotFailure, wantRows, want, wantFailure)
+			t.Fatalf("round %d: %d rows, %+v, %s\nwant %d, %+v, %s",
+				round, gotRows, got, gotFailure, wantRows, want, wantFailure)
 		}
 	}
 }

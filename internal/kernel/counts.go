@@ -58,6 +58,7 @@ func (c *Counter) CSV(text []byte, delimiter byte, header []byte) (length, lines
 	if n <= 0 || len(header) > 0 && bytes.HasPrefix(text, header) {
 		return 0, 0
 	}
-	length, lines = countCSVBlocks(width&lightWidth, n, start(text), start(c.phases), uint64(delimiter), first, last, distance)
+	length, lines = countCSVBlocks(width&lightWidth, n, start(text), start(c.phases),
+		uint64(delimiter), first, last, distance)
 	return bytes.LastIndexByte(text[:length], '\n') + 1, lines
 }

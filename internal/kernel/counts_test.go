@@ -46,7 +46,8 @@ func TestCounterTakesOnlyFullRegularLines(t *testing.T) {
 				t.Fatalf("%d lines in %q", lines, text[:length])
 			}
 			for line := range bytes.Lines(text[:length]) {
-				if found := mark(line); found.Bytes != len(line) || found.Slots != marks || isSoR && refusedSoR.Match(line) {
+				found, isRefused := mark(line), isSoR && refusedSoR.Match(line)
+				if found.Bytes != len(line) || found.Slots != marks || isRefused {
 					t.Fatalf("%q counts as a line of %d marks: %+v", line, marks, found)
 				}
 			}
@@ -71,8 +72,8 @@ func TestCounterStopsWithinTheBlockOfAnOddLine(t *testing.T) {
 	}
 	withCounters(t, func() {
 		for _, odd := range []string{
-			"\n", "\r\n", "<1>\n", "<1><2><3>\n", "<1><2> \n", "<1><2>\r\r\n", "<1>\r<2>\n", "<1><2E9>\n", "<1><2.e9>\n", "<1><a b>\n",
-			"<1><\"\n\">\n", "<1><" + strings.Repeat("9", 127) + ">\n",
+			"\n", "\r\n", "<1>\n", "<1><2><3>\n", "<1><2> \n", "<1><2>\r\r\n", "<1>\r<2>\n", "<1><2E9>\n",
+			"<1><2.e9>\n", "<1><a b>\n", "<1><\"\n\">\n", "<1><" + strings.Repeat("9", 127) + ">\n",
 		} {
 			check("<then><\"1e5 >\">\r\n", odd, NewCounter(3).SoR)
 		}

@@ -65,7 +65,8 @@ func (o options) texts(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	fmt.Fprintf(out, "\n## The first query on a text file (%s)\n\n", textsName)
-	t := newTable(out, len("strings_people"), "ms", "eau2, SoR", "eau2, CSV", "at the prompt", "DuckDB", "Polars", "times faster, SoR", "CSV")
+	t := newTable(out, len("strings_people"), "ms", "eau2, SoR", "eau2, CSV", "at the prompt",
+		"DuckDB", "Polars", "times faster, SoR", "CSV")
 	polars, logSoR, logCSV := python(ctx), 0.0, 0.0
 	for _, q := range all {
 		shape, _, _ := strings.Cut(q.Name, "_")
