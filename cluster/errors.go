@@ -13,6 +13,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/system/errno"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
 
@@ -197,7 +198,7 @@ func EncodeError(err error) []byte {
 	defer registry.RUnlock()
 	w := encodedError{Message: []byte(truncate(err.Error(), maxMessage)), As: map[string][]byte{}, Coded: true}
 	for name, value := range registry.values {
-		if errors.Is(err, value) {
+		if errno.Is(err, value) {
 			w.Is = append(w.Is, name)
 		}
 	}

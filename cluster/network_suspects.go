@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/eau2db/eau2/internal/system/errno"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -25,7 +26,7 @@ var diskErrors = map[string]error{
 // IsDiskError reports whether err says that a disk stores nothing more, maybe on another node.
 func IsDiskError(err error) bool {
 	for _, e := range diskErrors {
-		if errors.Is(err, e) {
+		if errno.Is(err, e) {
 			return true
 		}
 	}

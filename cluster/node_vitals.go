@@ -2,9 +2,10 @@ package cluster
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
+
+	"github.com/eau2db/eau2/internal/system/errno"
 )
 
 // Vitals is the state of a node's disk, clock and compaction, for monitoring.
@@ -56,7 +57,7 @@ func (n *Node) diskProblem(probe diskProbe) string {
 // diskCause returns the error of the system in err, since the name of a file would only confuse.
 func diskCause(err error) error {
 	for _, cause := range diskErrors {
-		if errors.Is(err, cause) {
+		if errno.Is(err, cause) {
 			return cause
 		}
 	}

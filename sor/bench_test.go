@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"syscall"
 	"testing"
-	"time"
+
+	"github.com/eau2db/eau2/internal/system/machine"
 )
 
 // h2o returns rows like those of the groupby table of db-benchmark.
@@ -126,14 +126,8 @@ func BenchmarkScan(b *testing.B) {
 // cpu reports the gigabytes of text read in a second of processor time, which other work on the
 // machine changes little.
 func cpu(b *testing.B, bytes int) func() {
-	start := cpuTime()
+	start := machine.CPUTime()
 	return func() {
-		b.ReportMetric(float64(b.N)*float64(bytes)/float64((cpuTime()-start).Nanoseconds()), "GB/cpu-s")
+		b.ReportMetric(float64(b.N)*float64(bytes)/float64((machine.CPUTime()-start).Nanoseconds()), "GB/cpu-s")
 	}
-}
-
-func cpuTime() time.Duration {
-	var u syscall.Rusage
-	syscall.Getrusage(syscall.RUSAGE_SELF, &u)
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/internal/files/filepool"
 	"github.com/eau2db/eau2/internal/files/fileset"
 	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/system/osfile"
 )
 
 // Input is SoR text from a file or a stream. Only one goroutine may use it at a time.
@@ -82,7 +83,7 @@ func openOne(path string, set *filepool.Set) (*Input, error) {
 // openFile opens a file. It does not wait for the writer of a pipe; reading does, until its context
 // ends.
 func openFile(path string) (*os.File, error) {
-	return os.OpenFile(path, ReadFlags, 0)
+	return osfile.Open(path, ReadFlags, 0)
 }
 
 // FromFile is Open for a file that is already open. The Input closes f, and so does FromFile if it

@@ -3,10 +3,12 @@ package sor
 import (
 	"context"
 	"fmt"
+	"os"
 	"time"
 
 	"github.com/eau2db/eau2/internal/files/fileset"
 	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/system/osfile"
 	"github.com/zeebo/xxh3"
 )
 
@@ -89,11 +91,18 @@ func stampOne(path string) (Stamp, error) {
 	if found := objstore.Found(path); found != nil {
 		return Stamp{Regular: true, size: found[0].Size, modified: int64(xxh3.HashString(path + found[0].Version))}, nil
 	}
-	s, err := stat(path)
+	s, err := stateOf(path)
 	if err != nil {
 		return Stamp{}, fileset.OpenError(path, err)
 	}
-	return s, nil
+	return Stamp{s.Regular, s.Device, s.Inode, s.Size, s.Modified, s.Changed}, nil
+}
+
+func stateOf(path string) (osfile.State, error) {
+	if path == "-" {
+		return osfile.StateOf(os.Stdin)
+	}
+	return osfile.StateAt(path)
 }
 
 // SameFile reports whether two stamps are of one file, even if it has changed.

@@ -6,35 +6,16 @@ import (
 	"context"
 	"errors"
 	"io"
-	"io/fs"
 	"os"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/eau2db/eau2/internal/system/osfile"
 )
 
 // ReadFlags are what a file should be opened with, so that opening a pipe does not wait for a
 // writer.
-const ReadFlags = os.O_RDONLY | unix.O_NONBLOCK
-
-func stat(path string) (Stamp, error) {
-	var st unix.Stat_t
-	err := error(unix.EINTR)
-	for errors.Is(err, unix.EINTR) {
-		if path == "-" {
-			err = unix.Fstat(int(os.Stdin.Fd()), &st)
-		} else {
-			err = unix.Stat(path, &st)
-		}
-	}
-	if err != nil {
-		return Stamp{}, &fs.PathError{Op: "stat", Path: path, Err: err}
-	}
-	return Stamp{
-		Regular: st.Mode&unix.S_IFMT == unix.S_IFREG,
-		device:  uint64(st.Dev), inode: uint64(st.Ino), size: st.Size,
-		modified: st.Mtim.Nano(), changed: st.Ctim.Nano(),
-	}, nil
-}
+const ReadFlags = osfile.ReadFlags
 
 // interruptible returns a reader of a pipe, terminal or device. A read ends at most 50 ms after
 // ctx, even while there is nothing to read.

@@ -246,7 +246,7 @@ func TestWhatIsNotReadable(t *testing.T) {
 		{"cut zstd", write(t, "z.zst", zstandard(t, strings.Repeat(small, 100))[:40]), io.ErrUnexpectedEOF, "z.zst: "},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if c.name == "unreadable" && os.Getuid() == 0 {
+			if c.name == "unreadable" && os.Getuid() <= 0 { // modes bind neither root nor Windows
 				t.Skip("root reads everything")
 			}
 			_, err := readFile(t, c.path, Options{})

@@ -2,13 +2,14 @@ package gossip
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"net/netip"
 	"sync"
 	"syscall"
 
 	"github.com/hashicorp/memberlist"
+
+	"github.com/eau2db/eau2/internal/system/errno"
 )
 
 // maxOutgoing is the number of messages that may be queued for a member.
@@ -71,7 +72,7 @@ func (o *outbox) drain(id string) {
 		if err := o.deliver(next); err != nil {
 			o.log.Debug("message not sent", "id", id, "address", next.to.Gossip, "err", err)
 			o.drop(next.to)
-			if errors.Is(err, syscall.ECONNREFUSED) {
+			if errno.Is(err, syscall.ECONNREFUSED) {
 				o.refused(next.to)
 			}
 		}

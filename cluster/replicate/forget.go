@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/internal/consensus"
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/system/errno"
 )
 
 func (g *group) Forget(ctx context.Context, names []string) (forced bool, err error) {
@@ -80,7 +81,7 @@ func findLost(names []string, known []consensus.Node, all reports) (ids []string
 // its machine says that the process has ended. That is how a partition begins.
 func (g *group) checkDead(ctx context.Context, silent []consensus.Node) error {
 	for _, n := range silent {
-		if _, err := g.askReport(ctx, n.ID, envelope{op: opReport}); !errors.Is(err, syscall.ECONNREFUSED) {
+		if _, err := g.askReport(ctx, n.ID, envelope{op: opReport}); !errno.Is(err, syscall.ECONNREFUSED) {
 			return fmt.Errorf("%w: node %s was up a moment ago, and may be committing behind a partition: "+
 				"make sure that it is gone, and wait until SHOW NODES lists it as dead", cluster.ErrNoMajority, n.Name)
 		}

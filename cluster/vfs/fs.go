@@ -29,7 +29,7 @@ type FS interface {
 	Rename(from, to string) error
 	// Remove removes a file. Mappings of it stay valid.
 	Remove(name string) error
-	// SyncDir makes the names in a directory durable.
+	// SyncDir makes the names in a directory durable. It does nothing if the file system cannot.
 	SyncDir(dir string) error
 	// Lock locks a file for this process, until the Closer is closed or the process ends. It makes
 	// the file if there is none, and writes note to it. It returns ErrLocked if the file is locked

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"syscall"
 
+	"github.com/eau2db/eau2/internal/system/osfile"
 	"github.com/eau2db/eau2/internal/system/writeback"
 )
 
@@ -27,19 +28,19 @@ func (osFS) List(dir string) ([]string, error) {
 	for i, e := range entries {
 		names[i] = e.Name()
 	}
-	return names, nil
+	return visible(names), nil
 }
 
 // Create removes a file that has the name: if it is a link, the writes must not go to another file.
 func (osFS) Create(name string) (File, error) {
 	const flag = os.O_WRONLY | os.O_CREATE | os.O_EXCL
 	mode := fileMode(name)
-	f, err := os.OpenFile(name, flag, mode)
+	f, err := osfile.Open(name, flag, mode)
 	if errors.Is(err, fs.ErrExist) {
-		if err := os.Remove(name); err != nil {
+		if err := osfile.Remove(name); err != nil {
 			return nil, err
 		}
-		f, err = os.OpenFile(name, flag, mode)
+		f, err = osfile.Open(name, flag, mode)
 	}
 	if err != nil {
 		return nil, err
@@ -70,7 +71,7 @@ func openRegular(name string, flag int) (*os.File, error) {
 	if flag&os.O_CREATE != 0 {
 		mode = fileMode(name)
 	}
-	f, err := os.OpenFile(name, flag|openFlags, mode)
+	f, err := openFile(name, flag, mode)
 	if errors.Is(err, syscall.ELOOP) {
 		return nil, &os.PathError{Op: "open", Path: name, Err: ErrNotRegular}
 	}
@@ -96,9 +97,11 @@ func fileMode(name string) os.FileMode {
 	return 0o600
 }
 
-func (osFS) Rename(from, to string) error { return os.Rename(from, to) }
+func (osFS) Rename(from, to string) error { return osfile.Rename(from, to) }
 
-func (osFS) Remove(name string) error { return os.Remove(name) }
+func (osFS) Remove(name string) error { return osfile.Remove(name) }
+
+func (osFS) SyncDir(dir string) error { return osfile.SyncDir(dir, (*os.File).Sync) }
 
 type osFile struct{ *os.File }
 

@@ -6,19 +6,13 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
 
 	"golang.org/x/sys/unix"
 )
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 // A directory prepared by somebody else must not make us read or write elsewhere, or wait for ever.
 func TestLinksAndPipesAreNotFollowed(t *testing.T) {
@@ -77,6 +71,13 @@ func TestChangedTellsOfEachChangeOfNames(t *testing.T) {
 			t.Errorf("after change %d: %v, %v", what, got, err)
 		}
 	}
+}
+
+func TestADirectoryThatCannotBeSyncedIsNoError(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("needs /proc, which has no syncs")
+	}
+	must(t, OS.SyncDir("/proc/self"))
 }
 
 func TestFilesAreTheOwnersUnlessTheDirectoryIsShared(t *testing.T) {

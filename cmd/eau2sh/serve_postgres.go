@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/system/errno"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -43,11 +44,11 @@ func listenPostgres(addr string) (*postgresListener, error) {
 		second, failed := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv6loopback, Port: first.Addr().(*net.TCPAddr).Port})
 		if failed == nil {
 			l.all = append(l.all, second)
-		} else if errors.Is(failed, syscall.EADDRINUSE) {
+		} else if errno.Is(failed, syscall.EADDRINUSE) {
 			err = errors.Join(failed, first.Close())
 		}
 	}
-	if errors.Is(err, syscall.EADDRINUSE) {
+	if errno.Is(err, syscall.EADDRINUSE) {
 		return nil, fmt.Errorf("--postgres: %w\nPostgreSQL or another node may have this port: take another, as with --postgres=5433", err)
 	} else if err != nil {
 		return nil, fmt.Errorf("--postgres: %w", err)

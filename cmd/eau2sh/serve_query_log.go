@@ -5,6 +5,8 @@ import (
 	"os"
 	"strconv"
 	"sync/atomic"
+
+	"github.com/eau2db/eau2/internal/system/osfile"
 )
 
 // The file of --query-log becomes FILE.1 at queryLogBytes, and so on up to oldQueryLogs.
@@ -26,7 +28,7 @@ type queryLog struct {
 }
 
 func (l *queryLog) open() (err error) {
-	l.file, err = os.OpenFile(l.path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
+	l.file, err = osfile.Open(l.path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
 	return err
 }
 

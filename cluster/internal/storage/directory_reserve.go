@@ -1,10 +1,11 @@
 package storage
 
 import (
-	"errors"
 	"math/rand/v2"
 	"sync"
 	"syscall"
+
+	"github.com/eau2db/eau2/internal/system/errno"
 )
 
 // To drop a table or delete its rows, a directory must first write: a tombstone, or a log. So it
@@ -66,7 +67,7 @@ func (d *Directory) writeReserve() error {
 // withReserve calls write. If the disk is full, it removes the reserve and calls write again.
 func (d *Directory) withReserve(write func() error) error {
 	err := write()
-	if !errors.Is(err, syscall.ENOSPC) && !errors.Is(err, syscall.EDQUOT) || d.writable() != nil {
+	if !errno.Is(err, syscall.ENOSPC) && !errno.Is(err, syscall.EDQUOT) || d.writable() != nil {
 		return err
 	}
 	r := &d.reserve

@@ -123,7 +123,7 @@ func (c *copier) tear(data []byte, writes []write) []byte {
 	return data
 }
 
-// Files returns the content of all files below dir, by path.
+// Files returns the content of all files below dir, by their paths with slashes.
 func (d *Disk) Files(dir string) map[string][]byte {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -137,7 +137,7 @@ func (n *node) walk(path string, files map[string][]byte) {
 		return
 	}
 	if !n.isDir {
-		files[path] = slices.Clone(n.data)
+		files[filepath.ToSlash(path)] = slices.Clone(n.data)
 	}
 	for name, e := range n.entries {
 		e.walk(filepath.Join(path, name), files)

@@ -31,7 +31,7 @@ type Disk struct {
 type Op struct {
 	Seq  int    // counts from 0, over all operations of the Disk
 	Kind string // mkdir, list, create, reopen, read, map, rename, remove, syncdir, lock, write, sync
-	Name string
+	Name string // with slashes, on any system
 	To   string // the target of a rename
 	Off  int64  // the offset of a write
 	N    int    // the bytes of a write
@@ -128,7 +128,7 @@ func (d *Disk) Open() (mappings, files int) {
 // begin records an operation, and returns an error if it should fail. The caller must hold the
 // lock.
 func (d *Disk) begin(op Op) error {
-	op.Seq = len(d.ops)
+	op.Seq, op.Name, op.To = len(d.ops), filepath.ToSlash(op.Name), filepath.ToSlash(op.To)
 	d.ops = append(d.ops, op)
 	if d.fail == nil {
 		return nil
@@ -144,7 +144,7 @@ func (d *Disk) begin(op Op) error {
 
 func (d *Disk) find(name string) *node {
 	n := d.root
-	for part := range strings.SplitSeq(filepath.Clean(name), "/") {
+	for part := range strings.SplitSeq(filepath.Clean(name), string(filepath.Separator)) {
 		if part == "" || part == "." {
 			continue
 		}

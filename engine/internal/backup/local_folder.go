@@ -12,6 +12,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/internal/files/destination"
+	"github.com/eau2db/eau2/internal/system/osfile"
 )
 
 // localFolder is the objstore.Folder of a directory. It follows no link that leads out of it.
@@ -24,8 +25,7 @@ func makeDirectories(dir string) error {
 			return err
 		}
 	}
-	_ = vfs.OS.SyncDir(filepath.Join(dir, "..")) // the user may not be allowed to open it
-	return vfs.OS.SyncDir(dir)
+	return cmp.Or(vfs.OS.SyncDir(filepath.Join(dir, "..")), vfs.OS.SyncDir(dir))
 }
 
 func (f localFolder) Names(_ context.Context, dir string) (names []string, _ error) {
@@ -75,7 +75,7 @@ func (f localFolder) Put(ctx context.Context, name string, content []byte) error
 		err = f.root.Rename(temp, name)
 	}
 	if err != nil {
-		return errors.Join(err, f.root.Remove(temp))
+		return errors.Join(err, osfile.RemoveIn(f.root, temp))
 	}
 	return nil
 }
@@ -84,7 +84,7 @@ func (f localFolder) Remove(ctx context.Context, name string) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	if err := f.root.Remove(name); !errors.Is(err, fs.ErrNotExist) {
+	if err := osfile.RemoveIn(f.root, name); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil

@@ -7,13 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/internal/files/filepool"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/system/osfile"
 	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/sor"
@@ -89,7 +89,7 @@ type lineRange struct {
 
 // openRegular opens a file of a set. It refuses a pipe, without waiting for its writer.
 func openRegular(path string, set *filepool.Set) (file *filepool.File, _ error) {
-	f, err := os.OpenFile(path, sor.ReadFlags, 0)
+	f, err := osfile.Open(path, sor.ReadFlags, 0)
 	if err != nil {
 		return nil, err
 	}

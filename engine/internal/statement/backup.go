@@ -22,6 +22,7 @@ import (
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/system/budget"
+	"github.com/eau2db/eau2/internal/system/osfile"
 	"github.com/eau2db/eau2/internal/tables/access"
 	"github.com/eau2db/eau2/internal/tables/lostrows"
 	"github.com/eau2db/eau2/internal/tables/names"
@@ -381,7 +382,7 @@ func newDirectory(dir string, mode fs.FileMode, write func(temp string) error) e
 		err = os.Rename(temp, dir)
 	}
 	if err != nil {
-		return errors.Join(err, os.RemoveAll(temp))
+		return errors.Join(err, osfile.RemoveAll(temp))
 	}
 	return destination.SyncDir(filepath.Dir(dir))
 }

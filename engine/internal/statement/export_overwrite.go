@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/internal/files/destination"
 	"github.com/eau2db/eau2/internal/files/fileformat"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/system/osfile"
 )
 
 // intoDirectory is newDirectory for a directory that may have files. These stay as they are until
@@ -48,7 +49,7 @@ func intoDirectory(st *syntax.Copy, write func(temp string) error) error {
 	if err == nil {
 		err = destination.Merge(temp, dir, old)
 	}
-	return errors.Join(err, os.RemoveAll(temp))
+	return errors.Join(err, osfile.RemoveAll(temp))
 }
 
 // markerFile matches the files that writers and file managers leave beside data.

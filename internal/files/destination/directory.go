@@ -8,8 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"syscall"
 
+	"github.com/eau2db/eau2/internal/system/osfile"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -22,25 +22,24 @@ var fsync = (*os.File).Sync
 // syncFile makes f durable, if its file system can do that.
 func syncFile(f *os.File) error {
 	err := fsync(f)
-	if errors.Is(err, syscall.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
+	if osfile.CannotSync(err) {
 		return nil
 	}
 	return err
 }
 
-func syncPath(path string, flag int) error {
-	f, err := os.OpenFile(path, flag, 0)
+func syncPath(path string) error {
+	f, err := os.OpenFile(path, syncFlag, 0)
 	if err != nil {
 		return err
 	}
 	return errors.Join(syncFile(f), f.Close())
 }
 
-// SyncDir makes the names in a directory durable. It does nothing where that is not permitted, as
-// in a directory that the user may write but not read, or if the directory has been moved.
+// SyncDir is osfile.SyncDir, but does nothing if the directory has been moved.
 func SyncDir(dir string) error {
-	err := syncPath(dir, os.O_RDONLY)
-	if errors.Is(err, fs.ErrPermission) || errors.Is(err, fs.ErrNotExist) {
+	err := osfile.SyncDir(dir, fsync)
+	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	return err
@@ -94,7 +93,7 @@ func (t Tree) sync(ctx context.Context, root string) error {
 		if t[names[i]] {
 			return SyncDir(path)
 		}
-		return syncPath(path, syncFlag)
+		return syncPath(path)
 	})
 }
 
@@ -124,7 +123,7 @@ func Merge(from, to string, old Tree) error {
 			dirs[name] = true
 			err = os.MkdirAll(filepath.Join(to, name), 0o777)
 		} else {
-			err = os.Rename(filepath.Join(from, name), filepath.Join(to, name))
+			err = osfile.Rename(filepath.Join(from, name), filepath.Join(to, name))
 		}
 		if err != nil {
 			return err
@@ -157,7 +156,7 @@ func (t Tree) without(added Tree, dir string) (obstacles, others []string) {
 func removeAll(root string, names []string) error {
 	dirs := Tree{}
 	for _, name := range names {
-		if err := os.RemoveAll(filepath.Join(root, name)); err != nil {
+		if err := osfile.RemoveAll(filepath.Join(root, name)); err != nil {
 			return err
 		}
 		dirs[filepath.Dir(name)] = true

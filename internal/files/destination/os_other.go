@@ -6,6 +6,8 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+
+	"github.com/eau2db/eau2/internal/system/osfile"
 )
 
 const noWait = 0
@@ -27,4 +29,4 @@ func duplicate(fd int) (*os.File, error) {
 func copyPermissions(f *os.File, old fs.FileInfo) error { return f.Chmod(old.Mode().Perm()) }
 
 // replace renames a file.
-func replace(from, to string) error { return os.Rename(from, to) }
+func replace(from, to string) error { return osfile.Rename(from, to) }

@@ -9,6 +9,9 @@
 // A Set that is too large for the pool gives up its descriptors first, so it takes none from
 // smaller ones. Its files are checked from the start.
 //
+// On Windows, other programs cannot replace a file that is open. So there a File has a descriptor
+// only while it is read, and is always checked.
+//
 //	set := filepool.NewSet(len(paths))
 //	file, err := set.Add(open)
 //	defer file.Close()

@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"syscall"
 
 	"github.com/zeebo/xxh3"
 
 	"github.com/eau2db/eau2/internal/files/fileset"
 	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/system/osfile"
 )
 
 // File is a regular file that has a descriptor at least while it is read. Any number of goroutines
@@ -21,7 +21,8 @@ import (
 type File struct {
 	set   *Set
 	name  string
-	first state
+	path  string // absolute
+	first osfile.State
 	end   uint64 // the hash of the last bytes that it had then
 
 	// The mu of the pool guards these.
@@ -34,18 +35,11 @@ type File struct {
 	err       error // makes all later reads fail, since callers may count on an error to recur
 }
 
-// state tells the versions of a file apart. The times are in nanoseconds.
-type state struct {
-	device, inode     uint64
-	size              int64
-	modified, changed int64
-}
-
 // Name returns the path by which the file was opened.
 func (f *File) Name() string { return f.name }
 
 // Size returns the size that the file had when it was added.
-func (f *File) Size() int64 { return f.first.size }
+func (f *File) Size() int64 { return f.first.Size }
 
 // ReadAt implements io.ReaderAt.
 func (f *File) ReadAt(b []byte, at int64) (int, error) {
@@ -83,8 +77,8 @@ func (f *File) IsUnreadable() bool {
 	if err != nil || !isChecked {
 		return err != nil
 	}
-	now, err := stateAt(f.path())
-	return err != nil || now != f.first
+	now, err := osfile.StateAt(f.path)
+	return err != nil || !f.isAsFirst(now)
 }
 
 // acquire returns the descriptor, which stays open until release.
@@ -117,7 +111,7 @@ func (f *File) reopen() error {
 	p.reserve()
 	var open *os.File
 	err := p.unlocked(func() (err error) {
-		open, err = os.OpenFile(f.path(), openFlags, 0)
+		open, err = osfile.Open(f.path, osfile.ReadFlags, 0)
 		return err
 	})
 	f.open, f.isOpening = open, false
@@ -141,33 +135,33 @@ func (f *File) release(err error) {
 	f.readers--
 	switch {
 	case f.readers > 0:
-	case f.isClosed:
+	case f.isClosed, p.closesIdle:
 		_ = p.close(f) // the file was only read
 	default:
 		p.enterIdle(f)
 	}
 }
 
-// path returns the absolute path. filepath.Join would resolve .. before the links.
-func (f *File) path() string {
-	if filepath.IsAbs(f.name) || f.set.dir == "" {
-		return f.name
+// isAsFirst reports whether the file has not changed.
+func (f *File) isAsFirst(now osfile.State) bool {
+	if isWindows { // programs that index, scan or back up a file change this time
+		now.Changed = f.first.Changed
 	}
-	return f.set.dir + string(filepath.Separator) + f.name
+	return now == f.first
 }
 
 func (f *File) check(open *os.File) error {
-	now, err := stateOf(open)
-	if err == nil && now != f.first && !f.hasOnlyGrown(open, now) {
+	now, err := osfile.StateOf(open)
+	if err == nil && !f.isAsFirst(now) && !f.hasOnlyGrown(open, now) {
 		return fileset.Wrap("read", f.name, objstore.ErrChanged)
 	}
 	return err
 }
 
 // hasOnlyGrown reports whether bytes were appended to the file, as to a log. Readers do not get them.
-func (f *File) hasOnlyGrown(open *os.File, now state) bool {
-	isSame := now.device == f.first.device && now.inode == f.first.inode
-	return isSame && now.size > f.first.size && hashOfEnd(open, f.first.size) == f.end
+func (f *File) hasOnlyGrown(open *os.File, now osfile.State) bool {
+	isSame := now.Device == f.first.Device && now.Inode == f.first.Inode
+	return isSame && now.Size > f.first.Size && hashOfEnd(open, f.first.Size) == f.end
 }
 
 // hashOfEnd returns that of the last of the first size bytes of a file.

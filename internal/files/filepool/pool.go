@@ -4,11 +4,16 @@ import (
 	"cmp"
 	"container/list"
 	"os"
+	"path/filepath"
+	"runtime"
 	"sync"
 	"syscall"
 
 	"github.com/eau2db/eau2/internal/system/machine"
+	"github.com/eau2db/eau2/internal/system/osfile"
 )
+
+const isWindows = runtime.GOOS == "windows"
 
 // pool limits the descriptors of Files.
 type pool struct {
@@ -17,6 +22,8 @@ type pool struct {
 	limit int
 	open  int // descriptors, with those that are being opened
 
+	closesIdle bool // a File has a descriptor only while it is read
+
 	// The Files that have a descriptor and are not being read, the least recently used first.
 	idleOfLarge, idleOfSmall list.List
 }
@@ -24,7 +31,7 @@ type pool struct {
 var process = newPool()
 
 func newPool() *pool {
-	p := &pool{}
+	p := &pool{closesIdle: isWindows}
 	p.freed.L = &p.mu
 	return p
 }
@@ -105,14 +112,32 @@ func (p *pool) newSet(files, limit int) *Set {
 	return &Set{pool: p, isLarge: files > limit, dir: dir}
 }
 
+// absolute returns the absolute path of a file.
+func (s *Set) absolute(name string) string {
+	if isWindows { // a path may also be relative to a drive
+		path, _ := filepath.Abs(name)
+		return cmp.Or(path, name)
+	}
+	if filepath.IsAbs(name) || s.dir == "" {
+		return name
+	}
+	return s.dir + "/" + name // filepath.Join would resolve .. before the links
+}
+
 // Add takes over a regular file that was just opened by its path, unless it returns an error.
 func (s *Set) Add(open *os.File) (*File, error) {
-	first, err := stateOf(open)
+	first, err := osfile.StateOf(open)
 	if err != nil {
 		return nil, err
 	}
-	f := &File{set: s, name: open.Name(), first: first, open: open, isChecked: s.isLarge}
-	f.end = hashOfEnd(open, first.size)
+	f := &File{set: s, name: open.Name(), path: s.absolute(open.Name()), first: first}
+	f.end = hashOfEnd(open, first.Size)
+	f.isChecked = s.isLarge || s.pool.closesIdle
+	if s.pool.closesIdle {
+		_ = open.Close() // the file was only read
+		return f, nil
+	}
+	f.open = open
 	s.pool.mu.Lock()
 	defer s.pool.mu.Unlock()
 	s.pool.reserve()

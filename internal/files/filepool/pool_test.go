@@ -1,5 +1,3 @@
-//go:build unix
-
 package filepool
 
 import (
@@ -10,7 +8,6 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -60,7 +57,6 @@ var changes = map[string]func(path string) error{
 	"longer":      func(path string) error { return os.WriteFile(path, []byte(strings.ToUpper(path)+"more"), 0o600) },
 	"shortened":   func(path string) error { return os.Truncate(path, 1) },
 	"replaced":    func(path string) error { return errors.Join(overwrite(path+"~"), os.Rename(path+"~", path)) },
-	"a pipe":      func(path string) error { return errors.Join(os.Remove(path), syscall.Mkfifo(path, 0o600)) },
 	"a folder":    func(path string) error { return errors.Join(os.Remove(path), os.Mkdir(path, 0o700)) },
 }
 
@@ -105,6 +101,9 @@ func TestOneOfManyFilesMayGrow(t *testing.T) {
 }
 
 func TestFewFilesOutliveTheirPathsBesideMany(t *testing.T) {
+	if isWindows {
+		t.Skip("no file stays open on Windows")
+	}
 	p := newPool()
 	few, many := newFiles(t, p, limit-1), newFiles(t, p, 10*limit)
 	if err := errors.Join(changes["deleted"](few[0].Name()), changes["replaced"](few[1].Name())); err != nil {
@@ -113,6 +112,23 @@ func TestFewFilesOutliveTheirPathsBesideMany(t *testing.T) {
 	for _, f := range append(many, few...) {
 		if err := read(f); err != nil || f.IsUnreadable() {
 			t.Errorf("%s is unreadable: %v", f.Name(), err)
+		}
+	}
+}
+
+func TestAPoolThatClosesIdleFilesLetsThemBeReplaced(t *testing.T) {
+	for name, change := range changes {
+		p := newPool()
+		p.closesIdle = true
+		files := newFiles(t, p, 1)
+		if err := read(files[0]); err != nil || p.open+countOpen(p, files) != 0 {
+			t.Fatalf("%d files are open: %v", p.open, err)
+		}
+		if err := change(files[0].Name()); err != nil {
+			t.Fatal(err)
+		}
+		if err := read(files[0]); !errors.Is(err, objstore.ErrChanged) {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }

@@ -4,13 +4,15 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+
+	"github.com/eau2db/eau2/internal/system/errno"
 )
 
 // OpenError returns an error that names the path and what is wrong with it, without the system
 // call.
 func OpenError(path string, err error) error {
 	switch {
-	case errors.Is(err, fs.ErrNotExist):
+	case errno.Is(err, fs.ErrNotExist):
 		return &fileError{path, "open " + path + ": there is no such file", fs.ErrNotExist}
 	case errors.Is(err, fs.ErrPermission):
 		return &fileError{path, "open " + path + ": no permission to read it", fs.ErrPermission}

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+
+	"github.com/eau2db/eau2/internal/system/errno"
 )
 
 // Unreadable collects the directories and links that a search had to leave out. A nil one collects
@@ -33,7 +35,7 @@ func UnreadableOf(ctx context.Context) *Unreadable {
 
 // Add notes the error of reading a path, unless that is nil or the path is gone.
 func (u *Unreadable) Add(path string, err error) {
-	if u == nil || err == nil || errors.Is(err, fs.ErrNotExist) {
+	if u == nil || err == nil || errno.Is(err, fs.ErrNotExist) {
 		return
 	}
 	if e, ok := errors.AsType[*fs.PathError](err); ok {

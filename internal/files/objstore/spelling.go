@@ -41,7 +41,8 @@ func Canonical(written string) string {
 	if !hasScheme(written, "file:") {
 		return usual
 	}
-	if !filepath.IsAbs(usual) && !hasScheme(written, "file://./") {
+	isAbsolute := filepath.IsAbs(usual) || strings.HasPrefix(usual, "/") // on Windows, of the current drive
+	if !isAbsolute && !hasScheme(written, "file://./") {
 		return written
 	}
 	if decoded, err := url.PathUnescape(usual); err == nil { // people also put file:// before a path

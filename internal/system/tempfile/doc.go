@@ -5,6 +5,6 @@
 //	defer f.Close()
 //	_, err = io.Copy(f, body) // ErrFull beyond the limit
 //
-// A file is unlinked as soon as it is open, where the system allows that. So nothing is left of
+// A file is unlinked as soon as it is open, or on Windows when it is closed. So nothing is left of
 // it, however the process ends. It is never synced.
 package tempfile

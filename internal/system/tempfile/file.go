@@ -6,6 +6,8 @@ import (
 	"io"
 	"os"
 	"sync"
+
+	"github.com/eau2db/eau2/internal/system/osfile"
 )
 
 // File is a temporary file. Any number of goroutines may use it.
@@ -103,9 +105,9 @@ func (f *File) release() {
 // Mapping is the content of a File as memory. It stays valid, and counts in the Space, until its
 // own Close.
 type Mapping struct {
-	file  *File
-	bytes []byte
-	unmap func([]byte) error // nil if the bytes are a copy
+	file   *File
+	bytes  []byte
+	isCopy bool // the bytes were read, not mapped
 }
 
 // Map returns the present content of the file, which must not be changed.
@@ -113,7 +115,7 @@ func (f *File) Map() (*Mapping, error) { return f.mapAs(false) }
 
 // MapZeros returns size zero bytes that may be changed, and that the system can move to disk.
 func (s *Space) MapZeros(ctx context.Context, size int64) (*Mapping, error) {
-	if mmap == nil {
+	if !osfile.CanMap {
 		return nil, errors.New("this system does not map temporary files")
 	}
 	f, err := s.CreateTemp()
@@ -138,10 +140,10 @@ func (f *File) mapAs(writable bool) (m *Mapping, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	m = &Mapping{file: f}
-	if file, ok := f.storage.(*os.File); ok && mmap != nil && f.size > 0 {
-		m.bytes, m.unmap, err = mmap(file, f.size, writable)
+	if file, ok := f.storage.(*os.File); ok && osfile.CanMap && f.size > 0 {
+		m.bytes, err = osfile.Map(file, f.size, writable)
 	} else {
-		m.bytes = make([]byte, f.size)
+		m.bytes, m.isCopy = make([]byte, f.size), true
 		_, err = io.ReadFull(io.NewSectionReader(f.storage, 0, f.size), m.bytes)
 	}
 	if err != nil {
@@ -150,9 +152,6 @@ func (f *File) mapAs(writable bool) (m *Mapping, err error) {
 	f.mappings++
 	return m, nil
 }
-
-// mmap maps a file. It is nil on systems where Map reads the file instead.
-var mmap func(f *os.File, size int64, writable bool) (b []byte, unmap func([]byte) error, err error)
 
 // Bytes returns the content.
 func (m *Mapping) Bytes() []byte { return m.bytes }
@@ -165,8 +164,8 @@ func (m *Mapping) Close() (err error) {
 	if m.bytes == nil {
 		return nil
 	}
-	if m.unmap != nil {
-		err = m.unmap(m.bytes)
+	if !m.isCopy {
+		err = osfile.Unmap(m.bytes)
 	}
 	m.bytes = nil
 	f.mappings--

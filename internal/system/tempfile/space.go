@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"os"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/internal/system/machine"
+	"github.com/eau2db/eau2/internal/system/osfile"
 )
 
 // Space is the disk quota for all statements of an engine. Any number of goroutines may use it.
@@ -90,13 +90,9 @@ func (s *Space) CreateTemp() (*File, error) {
 		}
 		return &File{space: s, storage: storage}, nil
 	}
-	storage, err := os.CreateTemp(s.Dir, "eau2-spool-")
+	storage, name, err := osfile.CreateUnnamed(s.Dir, "eau2-spool-")
 	if err != nil {
 		return nil, err
 	}
-	f := &File{space: s, storage: storage}
-	if os.Remove(storage.Name()) != nil {
-		f.name = storage.Name()
-	}
-	return f, nil
+	return &File{space: s, storage: storage, name: name}, nil
 }

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync"
 	"unicode"
+
+	"github.com/eau2db/eau2/internal/system/osfile"
 )
 
 // maxUploads bounds the bytes of all dropped files together.
@@ -52,7 +54,7 @@ func (u *uploads) save(name string, body io.Reader, size int64) (path string, er
 	dir, err := os.MkdirTemp(parent, "")
 	defer func() {
 		if err != nil {
-			os.RemoveAll(dir)
+			osfile.RemoveAll(dir)
 			u.mu.Lock()
 			u.room += size
 			u.mu.Unlock()
@@ -90,7 +92,7 @@ func (u *uploads) reserve(size int64) (dir string, err error) {
 func (u *uploads) remove() error {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	return os.RemoveAll(u.dir)
+	return osfile.RemoveAll(u.dir)
 }
 
 // safeName returns a name for a file that is no path and no pattern. It keeps the end of a long

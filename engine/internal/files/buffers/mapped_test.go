@@ -3,7 +3,6 @@ package buffers
 import (
 	"context"
 	"errors"
-	"runtime"
 	"testing"
 	"testing/synctest"
 
@@ -13,9 +12,6 @@ import (
 )
 
 func TestOnlyTheLastPagesStayUntilTheStatementEnds(t *testing.T) {
-	if runtime.GOOS == "windows" {
-		t.Skip("temporary files are not mapped")
-	}
 	synctest.Test(t, func(t *testing.T) {
 		const size = 1000
 		l, space, fills := NewLimits(1<<20), &tempfile.Space{Dir: t.TempDir(), Limit: 1 << 20}, 0

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/optionerr"
+	"github.com/eau2db/eau2/internal/system/errno"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -72,7 +73,7 @@ func (f Folders) Open(ctx context.Context, address objstore.Address) (*sor.Input
 			continue
 		}
 		file, err := openBelow(folder, name)
-		if errors.Is(err, fs.ErrNotExist) {
+		if errno.Is(err, fs.ErrNotExist) {
 			continue
 		}
 		if err != nil {
@@ -109,7 +110,7 @@ func (f Folders) isOneFile(address objstore.Address) bool {
 func (f Folders) stat(path string) (fs.FileInfo, error) {
 	for _, folder := range f {
 		if name, ok := below(folder, path); ok {
-			if info, err := statBelow(folder, name); !errors.Is(err, fs.ErrNotExist) {
+			if info, err := statBelow(folder, name); !errno.Is(err, fs.ErrNotExist) {
 				return info, err
 			}
 		}

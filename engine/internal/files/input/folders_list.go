@@ -14,6 +14,7 @@ import (
 
 	"github.com/eau2db/eau2/internal/files/fileset"
 	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/system/errno"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -123,7 +124,7 @@ func (t *tree) is(path string, dir bool) bool {
 		return false
 	}
 	info, err := t.root.Stat(name)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR) {
+	if err != nil && !errno.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR) {
 		t.err = err
 	}
 	return err == nil && info.IsDir() == dir

@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/internal/files/fileset"
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/system/errno"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -86,7 +87,7 @@ func findAny(ctx context.Context, address objstore.Address, o readoptions.Table)
 		s, err := read(ctx, d.format, strings.TrimSuffix(name, "/"), d.metadata, o)
 		return s, nil, err
 	}
-	if missing != nil && !errors.Is(missing, fs.ErrNotExist) || objstore.IsHTTP(name) {
+	if missing != nil && !errno.Is(missing, fs.ErrNotExist) || objstore.IsHTTP(name) {
 		return nil, nil, missing // HTTP has no directories
 	}
 	files, unreadable := PlainFiles(ctx, name)
