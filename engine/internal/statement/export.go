@@ -106,8 +106,11 @@ func (e *exporter) run(ctx context.Context) error {
 		return e.replaceFile(ctx)
 	}
 	return intoDirectory(st, func(temp string) error {
-		files := &partitions{exporter: e, create: createIn(temp)}
+		files := &partitions{exporter: e, create: createIn(temp), folders: newPartitionFolders(st, temp)}
 		if err := files.write(); err != nil {
+			return err
+		}
+		if err := checkNames(temp, e.files); err != nil {
 			return err
 		}
 		return destination.SyncTree(ctx, temp) // faster than a sync after each file

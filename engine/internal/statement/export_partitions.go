@@ -81,9 +81,10 @@ func (s *statement) byPartition(st *syntax.Copy, n plan.Node) (plan.Node, error)
 // directory. Without PARTITION_BY, all rows are one partition.
 type partitions struct {
 	*exporter
-	create createFile
-	dir    string // the directory of the last file
-	number int    // the number for the next file in dir
+	create  createFile
+	folders *partitionFolders // nil at a URL, which keeps all names
+	dir     string            // the directory of the last file
+	number  int               // the number for the next file in dir
 
 	// ending limits the bytes of the files that have all their rows, but are not complete.
 	ending     *semaphore.Weighted
@@ -150,6 +151,12 @@ func (p *partitions) writeOne(o format.Options, hasRead func()) error {
 // createNext makes the next file of a directory. Several partitions can have one directory, as
 // NULL and the empty string may.
 func (p *partitions) createNext(dir string) (io.WriteCloser, error) {
+	if p.folders != nil {
+		var err error
+		if dir, err = p.folders.create(dir); err != nil {
+			return nil, err
+		}
+	}
 	if dir != p.dir {
 		p.dir, p.number = dir, 0
 	}
@@ -205,14 +212,10 @@ func leadingRows(col *vector.Vec, n int, v column.Value) int {
 // createFile makes a new file with a name such as /k=1/data_0.csv, or returns fs.ErrExist.
 type createFile func(name string) (io.WriteCloser, error)
 
-// createIn returns a createFile for a local directory.
+// createIn returns a createFile for a local directory, in which the folders exist.
 func createIn(dir string) createFile {
 	return func(name string) (io.WriteCloser, error) {
-		path := filepath.Join(dir, name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
-			return nil, err
-		}
-		return os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+		return os.OpenFile(filepath.Join(dir, name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	}
 }
 
