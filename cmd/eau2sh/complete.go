@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -432,7 +433,7 @@ func (sh *shell) dotCandidates(before string) (word string, found []candidate) {
 // fileCandidates completes the name of a file. quote follows a complete name.
 func fileCandidates(word, quote string, getenv func(string) string) []candidate {
 	dir, name := "", word
-	if i := strings.LastIndexByte(word, '/'); i >= 0 {
+	if i := strings.LastIndexByte(filepath.ToSlash(word), '/'); i >= 0 {
 		dir, name = word[:i+1], word[i+1:]
 	}
 	entries, err := os.ReadDir(expandHome(dirOf(word), getenv))
@@ -461,7 +462,7 @@ func fileCandidates(word, quote string, getenv func(string) string) []candidate 
 
 // dirOf returns the directory part of a path, with its slash, or "./".
 func dirOf(path string) string {
-	if i := strings.LastIndexByte(path, '/'); i >= 0 {
+	if i := strings.LastIndexByte(filepath.ToSlash(path), '/'); i >= 0 {
 		return path[:i+1]
 	}
 	return "./"

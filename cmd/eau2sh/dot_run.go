@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -208,20 +208,23 @@ func (sh *shell) editText(text string) (string, error) {
 	if err := errors.Join(err, f.Close()); err != nil {
 		return "", err
 	}
-	editor := cmp.Or(sh.env.getenv("VISUAL"), sh.env.getenv("EDITOR"), "vi")
-	c := exec.Command("sh", "-c", editor+` "$1"`, editor, f.Name())
+	editor := cmp.Or(sh.env.getenv("VISUAL"), sh.env.getenv("EDITOR"), defaultEditor)
+	c := editorCommand(editor, f.Name())
 	c.Stdin, c.Stdout, c.Stderr = sh.env.stdin, sh.env.stdout, sh.env.stderr
 	if err := c.Run(); err != nil {
 		return "", fmt.Errorf("%s: %w", editor, err)
 	}
 	edited, err := os.ReadFile(f.Name())
-	return string(edited), err
+	return strings.ReplaceAll(strings.TrimPrefix(string(edited), "\ufeff"), "\r\n", "\n"), err // as Notepad may save it
 }
+
+// homeDir returns the home directory, or "". Windows has it in USERPROFILE.
+func homeDir(getenv func(string) string) string { return cmp.Or(getenv("HOME"), getenv("USERPROFILE")) }
 
 // expandHome replaces ~/ at the beginning of a path by the home directory.
 func expandHome(path string, getenv func(string) string) string {
-	if rest, ok := strings.CutPrefix(path, "~/"); ok && getenv("HOME") != "" {
-		return getenv("HOME") + "/" + rest
+	if home := homeDir(getenv); home != "" && strings.HasPrefix(filepath.ToSlash(path), "~/") {
+		return home + path[1:]
 	}
 	return path
 }

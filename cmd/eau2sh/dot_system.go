@@ -5,14 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"strings"
 
 	"github.com/eau2db/eau2/engine"
 )
 
 func (sh *shell) dotCd(_ context.Context, args string) error {
-	if args == "" {
+	if args == "" || args == "~" {
 		args = "~/"
 	}
 	dir, err := oneWord(".cd", args, "a directory")
@@ -26,7 +25,7 @@ func (sh *shell) dotShell(ctx context.Context, args string) error {
 	if args == "" {
 		return errors.New(".shell takes a command")
 	}
-	c := exec.Command("sh", "-c", args)
+	c := systemCommand(args)
 	c.Stdin, c.Stdout, c.Stderr = sh.env.stdin, sh.env.stdout, sh.env.stderr
 	if err := c.Run(); err != nil {
 		return causeOf(ctx, fmt.Errorf("%s: %w", args, err))

@@ -9,6 +9,7 @@ import (
 
 func TestOnlyFlagsWithPathsGetTheHomeDirectory(t *testing.T) {
 	t.Setenv("HOME", "/ann")
+	t.Setenv("USERPROFILE", "/ann")
 	f := newServeCommand().Flags()
 	args := []string{"--dir=~/d", "--files=a,~", "--name=~/n", "--temp-dir=~bob", "--tls-ca=~/c"}
 	if err := f.Parse(args); err != nil {

@@ -14,6 +14,7 @@ import (
 )
 
 func main() {
+	enableEscapes()
 	os.Exit(run(os.Args[1:], systemEnvironment(), openEngine))
 }
 

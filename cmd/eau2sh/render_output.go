@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/eau2db/eau2/internal/files/destination"
 	"github.com/eau2db/eau2/internal/files/fileformat"
+	"github.com/eau2db/eau2/internal/system/errno"
 )
 
 // errClosedOutput says that the reader of the results has closed the pipe, as head does. This is
@@ -118,7 +118,7 @@ func openCommand(env environment, command string, variables ...string) (*output,
 	if command == "" {
 		return nil, errors.New("the command to send the result to is missing")
 	}
-	c := exec.Command("sh", "-c", command)
+	c := systemCommand(command)
 	c.Env = append(os.Environ(), variables...)
 	c.Stdout, c.Stderr = env.stdout, env.stderr
 	in, err := c.StdinPipe()
@@ -162,7 +162,7 @@ func (o *output) write(ctx context.Context, b []byte) error {
 		switch {
 		case err == nil:
 			return nil
-		case errors.Is(err, syscall.EPIPE), errors.Is(err, io.ErrClosedPipe):
+		case errno.Is(err, syscall.EPIPE), errors.Is(err, io.ErrClosedPipe):
 			return errClosedOutput
 		}
 		return fmt.Errorf("cannot write the result: %w", err)

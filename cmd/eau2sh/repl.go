@@ -148,7 +148,7 @@ func (sh *shell) newEditor() (lineEditor, error) {
 	}
 	in, isFile := sh.env.stdin.(*os.File)
 	screen, _ := out.(*os.File)
-	if !isFile || screen == nil || !canMove(sh.env.getenv) {
+	if !isFile || screen == nil || !canEdit(sh.env.getenv) {
 		return newPlainEditor(sh.env.stdin, out), nil
 	}
 	return newTerminalEditor(in, screen, sh.colored(screen), sh.completeLine)

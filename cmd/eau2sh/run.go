@@ -225,7 +225,7 @@ const initFile = ".eau2shrc"
 // runInit runs the init file if there is one. It reports errors, and has no other effect on the
 // shell.
 func (sh *shell) runInit(ctx context.Context) {
-	home := sh.env.getenv("HOME")
+	home := homeDir(sh.env.getenv)
 	if home == "" {
 		return
 	}

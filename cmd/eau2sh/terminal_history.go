@@ -38,7 +38,7 @@ func historyPath(getenv func(string) string) string {
 	if path := getenv("EAU2_HISTORY"); path != "" {
 		return path
 	}
-	if home := getenv("HOME"); home != "" {
+	if home := homeDir(getenv); home != "" {
 		return home + "/" + historyFile
 	}
 	return ""

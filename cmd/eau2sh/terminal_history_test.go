@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -33,7 +34,7 @@ func TestHistoryComesBack(t *testing.T) {
 	if !slices.Equal(h.entries, entries) {
 		t.Errorf("entries %q", h.entries)
 	}
-	if info, err := os.Stat(path); err != nil || info.Mode().Perm() != 0o600 {
+	if info, err := os.Stat(path); err != nil || info.Mode().Perm() != 0o600 && runtime.GOOS != "windows" {
 		t.Errorf("mode %v, %v", info.Mode(), err)
 	}
 }
@@ -53,6 +54,9 @@ func TestHistoryLeavesOut(t *testing.T) {
 }
 
 func TestHistoryIsCapped(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("needs symbolic links and the modes of Unix")
+	}
 	dir := t.TempDir()
 	path := filepath.Join(dir, "history")
 	var b strings.Builder

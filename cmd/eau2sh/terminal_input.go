@@ -1,4 +1,4 @@
-//go:build unix
+//go:build unix || windows
 
 package main
 
@@ -8,16 +8,13 @@ import (
 	"os"
 	"strings"
 	"sync"
-
-	"golang.org/x/sys/unix"
 )
 
 // terminalInput is readline's standard input. It reads the terminal only while a line is being
 // edited, so that an editor or a pager gets what the user types while it runs. Unlike readline's
 // own input, it can be ended from outside.
 type terminalInput struct {
-	fd   int
-	wake [2]int // a pipe: a byte in it ends a wait for the terminal
+	keyboard *keyboard
 
 	mu      sync.Mutex
 	changed sync.Cond // opened or closed
@@ -27,18 +24,14 @@ type terminalInput struct {
 	reading bool // a Read is going on
 }
 
-func newTerminalInput(terminal *os.File) (*terminalInput, error) {
-	in := &terminalInput{fd: int(terminal.Fd())}
+// newTerminalInput calls resized when the size of the terminal has changed.
+func newTerminalInput(terminal *os.File, resized func()) (*terminalInput, error) {
+	k, err := newKeyboard(terminal, resized)
+	if err != nil {
+		return nil, fmt.Errorf("cannot prepare to wait for the terminal: %w", err)
+	}
+	in := &terminalInput{keyboard: k}
 	in.changed.L = &in.mu
-	if err := unix.Pipe(in.wake[:]); err != nil {
-		return nil, fmt.Errorf("cannot make a pipe to wait for the terminal: %w", err)
-	}
-	for _, fd := range in.wake {
-		unix.CloseOnExec(fd)
-		if err := unix.SetNonblock(fd, true); err != nil {
-			return nil, fmt.Errorf("cannot prepare the pipe to wait for the terminal: %w", err)
-		}
-	}
 	return in, nil
 }
 
@@ -59,7 +52,7 @@ func (in *terminalInput) Read(b []byte) (int, error) {
 		default:
 			in.mu.Unlock()
 			var buffer [4096]byte
-			n, err := in.wait(buffer[:])
+			n, err := in.keyboard.wait(buffer[:])
 			in.mu.Lock()
 			in.keys.write(buffer[:n])
 			if err != nil {
@@ -67,32 +60,6 @@ func (in *terminalInput) Read(b []byte) (int, error) {
 			}
 		}
 	}
-}
-
-// wait returns what the terminal sends, or nothing if it was woken.
-func (in *terminalInput) wait(b []byte) (int, error) {
-	files := []unix.PollFd{{Fd: int32(in.fd), Events: unix.POLLIN}, {Fd: int32(in.wake[0]), Events: unix.POLLIN}}
-	if _, err := unix.Poll(files, -1); err != nil {
-		if err == unix.EINTR {
-			return 0, nil
-		}
-		return 0, err
-	}
-	if files[1].Revents != 0 {
-		var drain [64]byte
-		unix.Read(in.wake[0], drain[:])
-		return 0, nil
-	}
-	n, err := unix.Read(in.fd, b)
-	switch {
-	case err == unix.EINTR || err == unix.EAGAIN:
-		return 0, nil
-	case err != nil:
-		return 0, err
-	case n == 0:
-		return 0, io.EOF
-	}
-	return n, nil
 }
 
 // open lets Read return keys, and shut stops it.
@@ -115,18 +82,17 @@ func (in *terminalInput) set(state *bool, value bool) {
 // notify makes a Read that waits look again. The caller must hold in.mu.
 func (in *terminalInput) notify() {
 	in.changed.Broadcast()
-	unix.Write(in.wake[1], []byte{0})
+	in.keyboard.wake()
 }
 
-// release waits for the last Read to end and closes the pipe.
+// release waits for the last Read to end and closes the keyboard.
 func (in *terminalInput) release() error {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	for in.reading {
 		in.changed.Wait()
 	}
-	unix.Close(in.wake[0])
-	return unix.Close(in.wake[1])
+	return in.keyboard.close()
 }
 
 // ended reports whether Read has nothing more to return.

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build unix || windows
 
 package main
 
@@ -6,12 +6,10 @@ import (
 	"errors"
 	"io"
 	"os"
-	"os/signal"
+	"runtime"
 	"slices"
-	"time"
 
 	"github.com/chzyer/readline"
-	"golang.org/x/sys/unix"
 )
 
 // readlineEditor is the lineEditor of a terminal: readline, and what it lacks. Its input comes
@@ -27,25 +25,18 @@ type readlineEditor struct {
 	view     *view
 	complete func(line []rune, pos int) completion
 	recalls  bool // the history has entries
-	resized  chan os.Signal
-	watching chan struct{} // closed when nobody waits for resized any more
 }
 
 // newTerminalEditor returns the editor of a terminal. Keys come from in, and the line is shown on
 // out.
 func newTerminalEditor(in, out *os.File, color bool, complete func(line []rune, pos int) completion) (lineEditor, error) {
-	input, err := newTerminalInput(in)
+	v := &view{w: screenOf(out), color: color, size: func() (int, int) { return terminalSize(out) }}
+	input, err := newTerminalInput(in, v.repaint)
 	if err != nil {
 		return nil, err
 	}
-	e := &readlineEditor{
-		in:       input,
-		view:     &view{w: out, color: color, size: func() (int, int) { return terminalSize(out) }},
-		complete: complete,
-		resized:  make(chan os.Signal, 1),
-		watching: make(chan struct{}),
-	}
-	raw := rawMode{out: out}
+	e := &readlineEditor{in: input, view: v, complete: complete}
+	raw := rawMode{terminal: int(in.Fd()), out: v.w}
 	e.rl, err = readline.NewEx(&readline.Config{
 		Prompt:                 string(runePrompt),
 		Stdin:                  input,
@@ -65,17 +56,9 @@ func newTerminalEditor(in, out *os.File, color bool, complete func(line []rune, 
 		FuncExitRaw:            raw.exit,
 	})
 	if err != nil {
-		input.Close()
-		return nil, err
+		return nil, errors.Join(err, input.Close(), input.release())
 	}
 	e.setHistory(nil)
-	signal.Notify(e.resized, unix.SIGWINCH)
-	go func() {
-		defer close(e.watching)
-		for range e.resized {
-			e.view.repaint()
-		}
-	}()
 	return e, nil
 }
 
@@ -109,9 +92,6 @@ func (e *readlineEditor) dropInput() { e.in.drop() }
 func (e *readlineEditor) hangUp()    { e.in.Close() }
 
 func (e *readlineEditor) close() error {
-	signal.Stop(e.resized)
-	close(e.resized)
-	<-e.watching
 	e.in.Close() // must come first: closing readline waits for its reader
 	err := e.rl.Close()
 	return errors.Join(err, e.in.release())
@@ -202,6 +182,10 @@ func (e *readlineEditor) OnChange(line []rune, pos int, key rune) (newLine []run
 		newLine, newPos = slices.Concat(before, pasted, after), newPos+len(pasted)
 	case readline.CharInterrupt: // Ctrl-C has ended a search, and readline keeps what was found
 		newLine, newPos, ok = nil, 0, len(line) > 0
+	case readline.CharCtrlL:
+		if runtime.GOOS == "windows" { // there readline moves the cursor itself, and writes nothing
+			io.WriteString(e.view, "\x1b[H")
+		}
 	case readline.CharTab:
 		c := e.complete(line, pos)
 		if c.list != "" {
@@ -242,54 +226,35 @@ func moved(line []rune, pos int, key rune) int {
 	return min(end+1+pos-start, lineEnd(line, end+1))
 }
 
-// suspendTime is how long the system may take to stop the process.
-const suspendTime = 200 * time.Millisecond
-
-// suspend stops the process, as Ctrl-Z does, until it is continued.
-func (e *readlineEditor) suspend() {
-	e.rl.Terminal.ExitRawMode()
-	continued := make(chan os.Signal, 1)
-	signal.Notify(continued, unix.SIGCONT)
-	defer signal.Stop(continued)
-	if unix.Kill(0, unix.SIGTSTP) == nil {
-		select {
-		case <-continued:
-		case <-time.After(suspendTime): // nobody could continue it, so the system did not stop it
-		}
-	}
-	e.rl.Terminal.EnterRawMode()
-	e.view.restore()
-}
-
 // noCompleter prevents completion by readline, because OnChange does it.
 type noCompleter struct{}
 
 func (noCompleter) Do([]rune, int) ([][]rune, int) { return nil, 0 }
 
-// rawMode is readline's raw mode, in which the terminal also marks pasted text.
+// rawMode is the raw mode of a terminal, in which it also marks pasted text.
 type rawMode struct {
-	mode readline.RawMode
-	out  io.Writer
-	on   bool
+	terminal int
+	out      io.Writer
+	restore  func() error // nil outside raw mode
 }
 
-func (m *rawMode) enter() error {
-	if m.on {
+func (m *rawMode) enter() (err error) {
+	if m.restore != nil {
 		return nil
 	}
-	if err := m.mode.Enter(); err != nil {
+	if m.restore, err = makeRaw(m.terminal); err != nil {
 		return err
 	}
-	m.on = true
 	io.WriteString(m.out, "\x1b[?2004h")
 	return nil
 }
 
 func (m *rawMode) exit() error {
-	if !m.on {
+	restore := m.restore
+	if restore == nil {
 		return nil
 	}
-	m.on = false
+	m.restore = nil
 	io.WriteString(m.out, "\x1b[?2004l")
-	return m.mode.Exit()
+	return restore()
 }

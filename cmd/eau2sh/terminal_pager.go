@@ -71,7 +71,7 @@ func (sh *shell) newPage(ctx context.Context, out *output) *page {
 // canMove reports whether the terminal obeys escape sequences.
 func canMove(getenv func(string) string) bool {
 	term := getenv("TERM")
-	return term != "" && term != "dumb"
+	return term != "dumb" && obeysEscapes(term)
 }
 
 // colored reports whether text for a stream may have styles.

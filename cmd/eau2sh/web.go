@@ -53,7 +53,7 @@ func queriesPath(getenv func(string) string) string {
 	if path := getenv("EAU2_QUERIES"); path != "" {
 		return path
 	}
-	if home := cmp.Or(getenv("HOME"), getenv("USERPROFILE")); home != "" {
+	if home := homeDir(getenv); home != "" {
 		return filepath.Join(home, ".eau2_queries")
 	}
 	return ""
