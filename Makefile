@@ -54,6 +54,16 @@ ARM_SHORT = ./internal/kernel ./internal/types/times
 ARM_LONG  = $(KERNELS) ./cluster/internal/bloom $(addprefix ./internal/,types/sqltype types/decimal match types/shapes) \
 	./engine/internal/files/parquet $(SYSTEST)/oracles
 
+# Wine runs the tests of the WINE_PACKAGES, the SQL suite, and the tests in the WINE_FILES.
+WINE_PACKAGES = ./cluster/internal/storage ./cluster/vfs/... $(addprefix ./internal/system/,errno osfile tempfile) \
+	$(addprefix ./internal/files/,filepool fileset objstore prefetch) $(addprefix ./engine/,iceberg sqlite xlsx) \
+	$(addprefix ./engine/internal/,backup exec/spool load $(addprefix files/,buffers columnfile lakehouse source))
+WINE_FILES = sor/input_test.go \
+	$(patsubst %,cmd/eau2sh/%_test.go,flags_home render_output system terminal_console_windows terminal_history) \
+	$(patsubst %,$(SYSTEST)/sqltest/%_test.go,client_files export_values load_once load_places storage_* \
+		$(addprefix file_,bad_input exports folders in_place names partitions source))
+WINE_TESTS = ^(TestSuite|$(shell grep -hEo '^func Test[A-Za-z0-9_]+' $(WINE_FILES) | cut -d' ' -f2 | paste -sd'|' -))$$
+
 # Tests of real processes often wait, so a small machine takes one more package at a time.
 TEST        = test -vet off $(if $(filter 1 2,$(shell getconf _NPROCESSORS_ONLN)),-p 3)
 SLOWEST     = $(GO) run ./internal/tools/slowest
@@ -63,11 +73,12 @@ SLOW_PACKAGES = $(SYSTEST)/sqltest $(shell awk '/^\./ { print $$1 }' $(SLOW) | u
 KEEP        = $(if $(TEST_BINARIES),-o '$(TEST_BINARIES)/')
 STATICCHECK = GOGC=300 $(GO) run honnef.co/go/tools/cmd/staticcheck@v0.8.2
 ARM_TEST    = GOARCH=arm64 $(GO) test -short -vet off -timeout 1h -exec 'qemu-aarch64 -cpu cortex-a53'
+WINE_TEST   = sh $(SCRIPTS)/wine.sh -short -timeout 1h -skip '$(SLOW_TESTS)'
 WITHOUT     = $(if $(wildcard /proc/cpuinfo),$(shell grep -owm1 avx512f /proc/cpuinfo),avx512f) avx2
 STAGES      = MAKE='$(MAKE)' sh $(SCRIPTS)/stages.sh
 
 .PHONY: help build run run-cluster test test-slow check long test-long lint modules vet-modules race race-short race-packages \
-	fuzz fuzz-packages web s3 cover wasm processors arm arm-packages arm-long stress repeat chaos crowd history upgrade \
+	fuzz fuzz-packages web s3 cover wasm processors arm arm-packages arm-long wine stress repeat chaos crowd history upgrade \
 	compare compare-queries compare-loads compare-functions compare-waits compare-builds \
 	bench bench-threads bench-cluster release clean
 help: ## show this list
@@ -140,6 +151,9 @@ arm-long: arm ## also test their callers and the SQL suite, count instructions, 
 	$(GO) test -vet off -count 1 -timeout 1h $(SYSTEST)/arm -arm
 	$(ARM_TEST) $(ARM_LONG)
 	$(ARM_TEST) $(SYSTEST)/sqltest -run 'Suite$$|SuiteOnNodes'
+wine: ## run the SQL suite and the tests of files, storage and the shell for Windows, under Wine
+	@$(WINE_TEST) $(WINE_PACKAGES)
+	@$(WINE_TEST) -run '$(WINE_TESTS)' $(SYSTEST)/sqltest ./cmd/eau2sh ./sor
 
 stress: ## start applications, attack a node, insert for a day, and simulate clusters for hours, with SEEDS (12) seeds
 	$(GO) test -vet off -count 1 -parallel 8 ./engine/app -run StartAtOnce -starts 150

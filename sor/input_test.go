@@ -19,6 +19,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
+	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/system/tempfile"
 	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
@@ -287,7 +288,11 @@ func TestShrinkingFile(t *testing.T) {
 	_, _, err = in.Read(context.Background(), Options{Threads: 1, part: 4096, block: 4096}, func(Chunk) error {
 		return os.Truncate(path, 100000)
 	})
-	if !errors.Is(err, ErrShrunk) || !strings.Contains(err.Error(), "it ends at byte 100000") {
+	want, text := ErrShrunk, "it ends at byte 100000"
+	if runtime.GOOS == "windows" { // there the file is opened again for each read
+		want, text = objstore.ErrChanged, "has changed"
+	}
+	if !errors.Is(err, want) || !strings.Contains(err.Error(), text) {
 		t.Errorf("error is %v", err)
 	}
 }

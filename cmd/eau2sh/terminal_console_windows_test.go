@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"os"
 	"os/exec"
 	"strings"
@@ -106,5 +107,9 @@ func TestTheLineEditorWorksInAConsole(t *testing.T) {
 		if got := consoleRow(out, row); got != want {
 			t.Errorf("row %d is %q, want %q", row, got, want)
 		}
+	}
+	e.hangUp()
+	if _, err := e.readLine(prompt); err != io.EOF {
+		t.Errorf("after hanging up: %v", err)
 	}
 }

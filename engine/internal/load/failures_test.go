@@ -41,7 +41,7 @@ func directories(t *testing.T, n int) ([]*Engine, *cluster.Mesh) {
 	for i := range n {
 		e := OpenEngine(t, Options{Dir: t.TempDir(), Threads: 2})
 		JoinMesh(t, e, 2, mesh.Join(fmt.Sprint("node", i)))
-		Core(e).Folders = input.Folders{"/"}
+		Core(e).Folders = AllFiles()
 		Core(e).RangeBytes, Core(e).ChunkRows = 1, 20
 		nodes = append(nodes, e)
 	}

@@ -35,9 +35,7 @@ func tree(t *testing.T) (allowed, secret string) {
 		"data": "real", "real/inside.sor": "sub/b.sor", "real/up.sor": "../secret.sor", "real/absolute.sor": secret, "real/out": "..",
 		"real/sub/back.sor": "../a.sor", "real/broken.sor": "nothing.sor",
 	} {
-		if err := os.Symlink(to, filepath.Join(dir, name)); err != nil {
-			t.Fatal(err)
-		}
+		Symlink(t, to, filepath.Join(dir, name))
 	}
 	return allowed, secret
 }

@@ -7,6 +7,7 @@
 # A stage is skipped without its program. CI sets these, so that the stage fails instead.
 : "${COMPILER=$(command -v $($GO env CXX))}"
 : "${EMULATOR=$(command -v qemu-aarch64)}"
+: "${WINE_TOOLS=$(command -v wine >/dev/null && ld -V 2>/dev/null | grep i386pep)}"
 browsers=$(for name in "$CHROMIUM" chromium chromium-browser google-chrome; do command -v "$name"; done)
 : "${BROWSER_TOOLS=$(command -v npm >/dev/null && echo "$browsers")}"
 
@@ -62,6 +63,7 @@ long_queue() {
 	stage modules SIZES="${SIZES:-}"
 	stage race
 	stage arm-long
+	stage wine
 	stage stress
 	stage fuzz FUZZLIMIT="${FUZZLIMIT:-5}"
 	stage repeat REPEATS="${REPEATS:-10}"
@@ -73,6 +75,7 @@ missing() {
 	case $1 in
 	race*) [ -n "$COMPILER" ] || echo "a C++ compiler" ;;
 	arm*) [ -n "$EMULATOR" ] || echo qemu-aarch64 ;;
+	wine) [ -n "$WINE_TOOLS" ] || echo "Wine and GNU ld" ;;
 	web) [ -n "$BROWSER_TOOLS" ] || echo "npm and Chromium" ;;
 	esac
 }

@@ -44,7 +44,7 @@ func newTree(t *testing.T) tree {
 func (t tree) shell(command string) (string, error) {
 	sh := exec.CommandContext(t.Context(), "sh", "-c", command)
 	sh.Dir = t.dir
-	sh.Env = []string{"PATH=" + os.Getenv("PATH"), "MAKE=sh make", "COMPILER=c", "EMULATOR=e", "BROWSER_TOOLS=b"}
+	sh.Env = []string{"PATH=" + os.Getenv("PATH"), "MAKE=sh make", "COMPILER=c", "EMULATOR=e", "BROWSER_TOOLS=b", "WINE_TOOLS=w"}
 	out, err := sh.CombinedOutput()
 	return string(out), err
 }
@@ -80,11 +80,11 @@ const long = "sh stages.sh long"
 
 func TestLongGoesOnAfterFailuresAndRepeatsOnlyThose(t *testing.T) {
 	r := newTree(t)
-	out, err := r.shell("FAIL='chaos race' EMULATOR= " + long)
+	out, err := r.shell("FAIL='chaos race' EMULATOR= WINE_TOOLS= " + long)
 	if err == nil || !strings.HasSuffix(out, "== FAILED: chaos race\n") {
 		t.Errorf("the error is %v after\n%s", err, out)
 	}
-	r.wantMade(long, "arm-long", "chaos", "race")
+	r.wantMade(long, "arm-long", "chaos", "race", "wine")
 	r.wantMade(long)
 }
 

@@ -16,9 +16,10 @@ func Expect(t testing.TB, q engine.Querier, script string) {
 	for line := range strings.Lines(strings.TrimSpace(script)) {
 		text, want, checks := strings.Cut(strings.TrimSpace(line), " => ")
 		got, warnings, err := inOneLine(t, q, text)
+		got, warnings, want = AsOnUnix(got), AsOnUnix(warnings), AsOnUnix(want)
 		ok := err == nil && (!checks || got == want)
 		if part, fails := strings.CutPrefix(want, "error: "); fails {
-			ok = err != nil && strings.Contains(err.Error(), part)
+			ok = err != nil && strings.Contains(AsOnUnix(err.Error()), part)
 		} else if part, warns := strings.CutPrefix(want, "warning: "); warns {
 			ok = err == nil && strings.Contains(warnings, part)
 		}

@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"testing"
 	"time"
 
@@ -48,6 +49,9 @@ func Core(e *engine.Engine) Layers {
 // OpenEngine opens an engine that is closed at the end of the test.
 func OpenEngine(t testing.TB, o engine.Options) *engine.Engine {
 	t.Helper()
+	if runtime.GOOS == "windows" {
+		t.TempDir() // so the test's files are removed after the engine, which may read them, is closed
+	}
 	if o.Memory > 0 && o.Dir == "" {
 		o.Dir = t.TempDir() // tables on disk leave the whole budget to statements
 	}
@@ -78,7 +82,7 @@ func OpenMesh(t testing.TB, n, replicas int, o engine.Options) ([]*engine.Engine
 		e := OpenEngine(t, o)
 		JoinMesh(t, e, replicas, mesh.Join(fmt.Sprint("node", i)))
 		Core(e).ChunkRows = 2
-		Core(e).Folders = input.Folders{"/"} // tests may write files anywhere
+		Core(e).Folders = AllFiles() // tests may write files anywhere
 		nodes = append(nodes, e)
 	}
 	return nodes, mesh
@@ -91,6 +95,11 @@ func JoinMesh(t testing.TB, e *engine.Engine, replicas int, join func(context.Co
 	if err := Core(e).Join(t.Context(), join); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// AllFiles returns the root of the disk that has the files of tests.
+func AllFiles() input.Folders {
+	return input.Folders{filepath.VolumeName(os.TempDir()) + string(filepath.Separator)}
 }
 
 // WriteFile writes a file for the test and returns its path.

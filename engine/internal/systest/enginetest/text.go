@@ -79,9 +79,9 @@ func Cell(v engine.Value) string {
 // ErrorText returns the text of an error as the shell prints it.
 func ErrorText(err error) string {
 	if e := (*engine.Error)(nil); errors.As(err, &e) {
-		return "error: " + e.Detail() + "\n"
+		return "error: " + withErrorsOfUnix(e.Detail()) + "\n"
 	}
-	return "error: " + err.Error() + "\n"
+	return "error: " + withErrorsOfUnix(err.Error()) + "\n"
 }
 
 // ValueOf returns a Go value as a Value.

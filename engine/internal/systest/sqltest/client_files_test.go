@@ -55,6 +55,7 @@ func TestTildeIsTheHomeOfWhoWritesIt(t *testing.T) {
 	t.Chdir(t.TempDir())
 	home := t.TempDir()
 	t.Setenv("HOME", home)
+	t.Setenv("USERPROFILE", home)
 	e := OpenEngine(t, Options{})
 	c := ServeTo(t, e, remote.ServeOptions{Files: []string{home}})
 	for _, q := range []Querier{e, c} {

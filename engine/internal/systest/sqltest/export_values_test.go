@@ -123,6 +123,7 @@ func TestCopyOptionsOfParquet(t *testing.T) {
 
 func TestOverwriteRemovesOnlyExports(t *testing.T) {
 	t.Setenv("HOME", t.TempDir())
+	t.Setenv("USERPROFILE", os.Getenv("HOME"))
 	exportScript(t, `CREATE TABLE t AS SELECT 1 AS k, 2 AS n
 		COPY t TO '@/p' (PARTITION_BY k)
 		COPY t TO '@/p/_SUCCESS' (FORMAT csv)

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -26,6 +27,10 @@ func TestLoadOfFilesThatAreNone(t *testing.T) {
 	for i := range binary {
 		binary[i] = byte(i * i >> 3)
 	}
+	belowFile := "not a directory"
+	if runtime.GOOS == "windows" {
+		belowFile = "no such file"
+	}
 	for _, engineDir := range []string{"", t.TempDir()} {
 		e := OpenEngine(t, Options{Dir: engineDir})
 		for _, c := range []struct{ name, path, want string }{
@@ -35,7 +40,7 @@ func TestLoadOfFilesThatAreNone(t *testing.T) {
 			{"binary", WriteFile(t, "binary.sor", string(binary)), "binary.sor"},
 			{"not gzip", WriteFile(t, "x.sor.gz", "<1>\n"), "uncompress"},
 			{"not zstd", WriteFile(t, "x.sor.zst", "<1>\n"), "zst"},
-			{"path through a file", filepath.Join(binaryPath(t), "x.sor"), "not a directory"},
+			{"path through a file", filepath.Join(binaryPath(t), "x.sor"), belowFile},
 		} {
 			for _, run := range []func() error{
 				func() error { _, err := e.Load(t.Context(), "x", c.path, LoadOptions{}); return err },
@@ -47,7 +52,7 @@ func TestLoadOfFilesThatAreNone(t *testing.T) {
 				}
 			}
 		}
-		if os.Getuid() != 0 {
+		if os.Getuid() > 0 { // modes bind neither root nor Windows
 			if _, err := e.Load(t.Context(), "x", secret, LoadOptions{}); !errors.Is(err, fs.ErrPermission) {
 				t.Errorf("unreadable: %v", err)
 			}
@@ -230,7 +235,7 @@ func TestDirectoriesThatCannotBeOpened(t *testing.T) {
 	}
 
 	fails("a file", WriteFile(t, "file", ""), nil, "file")
-	if os.Getuid() != 0 {
+	if os.Getuid() > 0 { // modes bind neither root nor Windows
 		locked := t.TempDir()
 		if err := os.Chmod(locked, 0o500); err != nil {
 			t.Fatal(err)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -26,7 +27,7 @@ func put(t *testing.T, path, text string) {
 
 func contains(t *testing.T, q engine.Querier, text, want string) {
 	t.Helper()
-	if got := Text(t, q, text, false); !strings.Contains(got, want) {
+	if got := Text(t, q, text, false); !strings.Contains(AsOnUnix(got), AsOnUnix(want)) {
 		t.Errorf("%s: %.600s\nwant %s", text, got, want)
 	}
 }
@@ -37,7 +38,11 @@ func TestAClientQueriesFilesBelowTheFoldersOfTheNode(t *testing.T) {
 	e := OpenEngine(t, engine.Options{})
 	put(t, first+"/b.csv", "k\n7\n")
 	put(t, top+"/closed.csv", "k\n666\n")
-	put(t, dir+"/why?#@.csv", "k\n1\n")
+	odd := "why?#@.csv"
+	if runtime.GOOS == "windows" {
+		odd = "why#@.csv"
+	}
+	put(t, dir+"/"+odd, "k\n1\n")
 	put(t, dir+"/t/y=1/a.csv", "k\n2\n")
 	put(t, dir+"/t/y=2/a.csv", "k\n4\n")
 	put(t, dir+"/delta/_delta_log/00000000000000000000.json", `{"protocol": {"minReaderVersion": 1}}
@@ -47,13 +52,13 @@ func TestAClientQueriesFilesBelowTheFoldersOfTheNode(t *testing.T) {
 		contains(t, e, "COPY (SELECT 8 AS k) TO '"+dir+"/delta/"+name+"'", "written")
 	}
 	c := ServeTo(t, e, remote.ServeOptions{Files: []string{first, dir}})
-	for _, name := range []string{"why?#@.csv", "t", "t/", "t/*/*.csv", "**/a.csv", "delta", "delta/*.parquet", "delta/a.arrow", "delta/a.jsonl", "delta/a.csv.gz"} {
+	for _, name := range []string{odd, "t", "t/", "t/*/*.csv", "**/a.csv", "delta", "delta/*.parquet", "delta/a.arrow", "delta/a.jsonl", "delta/a.csv.gz"} {
 		want := Text(t, e, "FROM '"+dir+"/"+name+"'", false)
 		contains(t, c, "FROM read_parquet('"+dir+"/"+name+"', from_node=true)", want)
 		if strings.Contains(want, "error") {
 			t.Error(want)
 		}
-		contains(t, c, "FROM read_csv('"+name+"', from_all=true)", strings.ReplaceAll(want, dir+"/", ""))
+		contains(t, c, "FROM read_csv('"+name+"', from_all=true)", strings.ReplaceAll(AsOnUnix(want), AsOnUnix(dir)+"/", ""))
 	}
 	contains(t, c, "SELECT filename FROM read_csv('t', filename=true, from_node=true) WHERE y = 1", "'t/y=1/a.csv'")
 	contains(t, c, "SELECT SUM(k) FROM read_csv(['b.csv', 't/y=1/a.csv'], from_node=true)", "\n9\n")
@@ -68,7 +73,8 @@ func TestAClientQueriesFilesBelowTheFoldersOfTheNode(t *testing.T) {
 	for _, name := range []string{"../closed.csv", top + "/closed.csv", top + "/*.csv", dir + "/../*.csv"} {
 		contains(t, c, "FROM read_csv('"+name+"', from_node=true)", "it is not below a folder")
 	}
-	if os.Symlink("../../../closed.csv", dir+"/t/y=1/link.csv") == nil {
+	_ = os.Symlink("../../../closed.csv", dir+"/t/y=1/link.csv") // Wine makes none, and returns no error
+	if _, err := os.Readlink(dir + "/t/y=1/link.csv"); err == nil {
 		for _, name := range []string{"t/y=1/link.csv", "t", "t/**/*.csv"} {
 			contains(t, c, "FROM read_csv('"+name+"', from_node=true)", "escapes")
 		}

@@ -56,7 +56,7 @@ func TestPartitionsGetNoMoreEscapesOnLinux(t *testing.T) {
 		t.Skip("other systems need more")
 	}
 	RunAll(t, withAwkwardValues(t), "COPY t TO 'out' (FORMAT csv, PARTITION_BY v)")
-	for _, v := range []string{"lyon", "LYON", "Ltd.", "Ltd ", "a<b", "CON", "ÉTÉ", "\xff"} {
+	for _, v := range []string{"lyon", "LYON", "Ltd.", "Ltd ", "..", "a<b", "CON", "ÉTÉ", "\xff"} {
 		if _, err := os.Stat("out/v=" + v + "/data_0.csv"); err != nil {
 			t.Error(err)
 		}

@@ -148,9 +148,7 @@ func TestLoadByName(t *testing.T) {
 func TestLoadOnceKnowsAFileByAnyPath(t *testing.T) {
 	in, e := newInbox(t), OpenEngine(t, Options{})
 	in.put("a.sor", "<1>\n")
-	if err := os.Symlink("a.sor", filepath.Join(in.dir, "link.sor")); err != nil {
-		t.Skip(err)
-	}
+	Symlink(t, "a.sor", filepath.Join(in.dir, "link.sor"))
 	in.expect(ServeTo(t, e, remote.ServeOptions{Files: []string{in.dir}}), `CREATE TABLE t (n INT)
 		LOAD '*.csv' INTO t WITH (append, once, from_node)
 		LOAD '*.sor' INTO t WITH (append, once, from_node)
@@ -329,8 +327,8 @@ func TestLoadOnceOfAHalfWrittenFile(t *testing.T) {
 		in.expect(q, load)
 		in.put("a.sor", "<1>\n<2>\n<3>\n")
 		in.expect(q, load+` => warning: a.sor has changed
-			DELETE FROM t WHERE filename LIKE '%/a.sor'
-			ALTER TABLE t FORGET FILES LIKE '%/a.sor'`)
+			DELETE FROM t WHERE filename LIKE '%a.sor'
+			ALTER TABLE t FORGET FILES LIKE '%a.sor'`)
 		in.expect(q, load+"\nSELECT n FROM t ORDER BY n => 1; 2; 3")
 	})
 }

@@ -112,9 +112,7 @@ func TestABackupReplacesNothing(t *testing.T) {
 	e := Sample(t, 10, Options{})
 	file := WriteFile(t, "file", "mine")
 	link := filepath.Join(t.TempDir(), "link")
-	if err := os.Symlink(t.TempDir(), link); err != nil {
-		t.Fatal(err)
-	}
+	Symlink(t, t.TempDir(), link)
 	for _, dir := range []string{file, filepath.Dir(file), link} {
 		_, err := e.Exec(t.Context(), "BACKUP TO '"+dir+"'")
 		if err == nil || !strings.Contains(err.Error(), dir) {

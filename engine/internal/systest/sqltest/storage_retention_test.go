@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -136,6 +137,9 @@ func secretsIn(t *testing.T, dir string) (found []string) {
 	files, _ := filepath.Glob(filepath.Join(dir, "*"))
 	var all []byte
 	for _, f := range files {
+		if strings.HasPrefix(filepath.Base(f), ".eau2-removed-") {
+			continue // Windows keeps a name for a removed file that is still mapped
+		}
 		b, err := os.ReadFile(f)
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
 			t.Fatal(err)
