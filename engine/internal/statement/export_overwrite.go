@@ -59,8 +59,9 @@ var markerFile = match.Regexp(`^(_SUCCESS|(_common)?_metadata|_(started|committe
 // Files with all the extensions of the pattern count as data.
 func checkOnlyExports(dir, pattern string) error {
 	_, extensions, _ := strings.Cut(pattern, ".")
-	return fs.WalkDir(os.DirFS(dir), ".", func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || path == "." {
+	// fs.WalkDir would refuse names that are not UTF-8.
+	return filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || path == dir {
 			return err
 		}
 		name := entry.Name()
@@ -69,7 +70,8 @@ func checkOnlyExports(dir, pattern string) error {
 			isExported = strings.Index(name, "=") > 0 || strings.HasPrefix(name, "_unfinished-")
 		}
 		if !isExported {
-			return fmt.Errorf("OVERWRITE would remove %q, which is not part of an export", path)
+			below, _ := filepath.Rel(dir, path) // it is below dir
+			return fmt.Errorf("OVERWRITE would remove %q, which is not part of an export", filepath.ToSlash(below))
 		}
 		return nil
 	})
