@@ -124,6 +124,9 @@ func cutLines(ctx context.Context, f *filepool.File, size int64) (ranges []lineR
 				break
 			}
 			to += int64(n)
+			if len(buf) < 1<<20 { // on Windows, each read opens the file
+				buf = make([]byte, 2*len(buf))
+			}
 		}
 		to = min(to, end)
 		if to-from > column.MaxString {
