@@ -3,6 +3,7 @@ package lakehouse_test
 import (
 	"bytes"
 	"encoding/json"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -87,7 +88,7 @@ func TestDurationsOfSeveralFilesHaveOneUnit(t *testing.T) {
 
 	d.stream("e0.arrow", arrow.Field{Type: types.Date32}, "[19723]")
 	d.stream("e1.arrow", arrow.Field{Type: arrow.PrimitiveTypes.Int32}, "[19723]")
-	d.has("FROM '@/e*.arrow'", "column d has times in @/e0.arrow and numbers in @/e1.arrow")
+	d.has("FROM '@/e*.arrow'", "column d has times in @"+filepath.FromSlash("/e0.arrow and numbers in @/e1.arrow"))
 }
 
 func TestAnUnknownExtensionOfArrowGetsAWarning(t *testing.T) {

@@ -33,7 +33,7 @@ func Below(root, file string) (string, bool) {
 
 // IsAbsolute reports whether a path in metadata begins with a slash or a scheme.
 func IsAbsolute(file string) bool {
-	first, _, _ := strings.Cut(file, "/")
+	first, _, _ := strings.Cut(filepath.ToSlash(file), "/")
 	return first == "" || strings.HasSuffix(first, ":")
 }
 
@@ -44,7 +44,13 @@ func Relative(dir, file string) (rest string, ok bool) {
 	return strings.TrimLeft(rest, "/"), ok
 }
 
-func plainPath(file string) string { return strings.TrimPrefix(objstore.UsualSpelling(file), "./") }
+// plainPath returns a path without file:, and with slashes. Writers on Windows also use backslashes.
+func plainPath(file string) string {
+	if file = objstore.UsualSpelling(file); !objstore.Is(file) {
+		file = filepath.ToSlash(file)
+	}
+	return strings.TrimPrefix(file, "./")
+}
 
 // lookUp finds the file at a URL. It accepts neither a pattern nor a directory.
 func lookUp(ctx context.Context, file string) (objstore.Object, error) {
