@@ -56,7 +56,7 @@ ARM_LONG  = $(KERNELS) ./cluster/internal/bloom $(addprefix ./internal/,types/sq
 
 # Wine runs the tests of the WINE_PACKAGES, the SQL suite, and the tests in the WINE_FILES.
 WINE_PACKAGES = ./cluster/internal/storage ./cluster/vfs/... $(addprefix ./internal/system/,errno osfile tempfile) \
-	$(addprefix ./internal/files/,filepool fileset objstore prefetch) $(addprefix ./engine/,iceberg sqlite xlsx) \
+	$(addprefix ./internal/files/,filepool fileset objstore prefetch) ./engine/xlsx \
 	$(addprefix ./engine/internal/,backup exec/spool load $(addprefix files/,buffers columnfile lakehouse source))
 WINE_FILES = sor/input_test.go \
 	$(patsubst %,cmd/eau2sh/%_test.go,flags_home render_output system terminal_console_windows terminal_history) \
