@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/internal/files/destination"
 	"github.com/eau2db/eau2/internal/files/fileformat"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/system/osfile"
 )
 
 // intoDirectory is newDirectory for a directory that may have files. These stay as they are until
@@ -48,7 +49,7 @@ func intoDirectory(st *syntax.Copy, write func(temp string) error) error {
 	if err == nil {
 		err = destination.Merge(temp, dir, old)
 	}
-	return errors.Join(err, os.RemoveAll(temp))
+	return errors.Join(err, osfile.RemoveAll(temp))
 }
 
 // markerFile matches the files that writers and file managers leave beside data.
@@ -58,8 +59,9 @@ var markerFile = match.Regexp(`^(_SUCCESS|(_common)?_metadata|_(started|committe
 // Files with all the extensions of the pattern count as data.
 func checkOnlyExports(dir, pattern string) error {
 	_, extensions, _ := strings.Cut(pattern, ".")
-	return fs.WalkDir(os.DirFS(dir), ".", func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || path == "." {
+	// fs.WalkDir would refuse names that are not UTF-8.
+	return filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || path == dir {
 			return err
 		}
 		name := entry.Name()
@@ -68,7 +70,8 @@ func checkOnlyExports(dir, pattern string) error {
 			isExported = strings.Index(name, "=") > 0 || strings.HasPrefix(name, "_unfinished-")
 		}
 		if !isExported {
-			return fmt.Errorf("OVERWRITE would remove %q, which is not part of an export", path)
+			below, _ := filepath.Rel(dir, path) // it is below dir
+			return fmt.Errorf("OVERWRITE would remove %q, which is not part of an export", filepath.ToSlash(below))
 		}
 		return nil
 	})
