@@ -154,3 +154,15 @@ func TestPastedStatementLongerThanTheScreen(t *testing.T) {
 		t.Errorf("the history has %d bytes, %v", len(b), err)
 	}
 }
+
+// readline does not wait for the next prompt once it has skipped a key, or has had Del.
+func TestPastedStatementsAreShownAfterAnyKey(t *testing.T) {
+	for name, key := range map[string]string{"Ctrl-V": "\x16", "Up": up, "Del": "a" + left + "\x1b[3~"} {
+		term := startTerminal(t, 60, 700)
+		term.send(key + "\x1b[200~" + strings.Repeat("SELECT 1;\n", 80) + "SELECT 2;\n\x1b[201~")
+		term.awaitEnd("│   2 │\n└─────┘\n1 row\neau2> ▮")
+		if got := strings.Count(term.shown(), "eau2> SELECT 1;\n┌"); got != 80 {
+			t.Errorf("after %s, %d of 80 statements were shown", name, got)
+		}
+	}
+}

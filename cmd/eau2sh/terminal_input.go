@@ -99,6 +99,9 @@ func (in *terminalInput) wait(b []byte) (int, error) {
 func (in *terminalInput) open() { in.set(&in.opened, true) }
 func (in *terminalInput) shut() { in.set(&in.opened, false) }
 
+// resume lets Read go on after a key that may end a line.
+func (in *terminalInput) resume() { in.set(&in.keys.held, false) }
+
 // Close makes Read return io.EOF from now on.
 func (in *terminalInput) Close() error {
 	in.set(&in.closed, true)

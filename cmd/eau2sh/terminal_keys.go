@@ -54,7 +54,7 @@ const maxSequence = 32
 type keys struct {
 	out    []byte   // keys for readline
 	pastes []string // the text of each runePaste in out
-	held   bool     // a runePaste was read: the next keys wait until its text was taken
+	held   bool     // the next keys wait until the last one of a read has had its effect
 
 	state    keyState
 	sequence []byte // bytes of an escape sequence after ESC[
@@ -210,7 +210,8 @@ func (k *keys) addPaste(text string) {
 }
 
 // read moves keys to b, at most up to the end of a line or a pasted text: the rest is for the
-// reader of the next line.
+// reader of the next line, and is held until that asks. readline pauses there itself, but not after
+// it has skipped a key, and would then edit the next line before its prompt is shown.
 func (k *keys) read(b []byte) int {
 	end, size := len(k.out), 0
 	if i := bytes.IndexAny(k.out, "\r\n\x03\x04"+string(runePaste)); i >= 0 {
@@ -220,7 +221,7 @@ func (k *keys) read(b []byte) int {
 	n := min(end, len(b))
 	if end+size <= len(b) {
 		n = end + size
-		k.held = size > 1
+		k.held = size > 0
 	}
 	copy(b, k.out[:n])
 	k.out = k.out[n:]

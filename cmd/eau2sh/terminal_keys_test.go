@@ -184,3 +184,13 @@ func TestPlainEditor(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestKeysAfterALineAreHeld(t *testing.T) {
+	for sent, want := range map[string]bool{"ab": false, "a\rb": true, "a\x03b": true, "\x04": true} {
+		var k keys
+		k.write([]byte(sent))
+		if k.read(make([]byte, 64)); k.held != want {
+			t.Errorf("%q: held is %v", sent, k.held)
+		}
+	}
+}

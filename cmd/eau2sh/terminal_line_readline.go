@@ -81,6 +81,7 @@ func newTerminalEditor(in, out *os.File, color bool, complete func(line []rune, 
 
 func (e *readlineEditor) readLine(prompt string) (string, error) {
 	e.view.begin(prompt)
+	e.in.resume()
 	e.in.open()
 	line, err := e.rl.Readline()
 	e.in.shut()
@@ -136,11 +137,16 @@ func (e *readlineEditor) filter(r rune) (rune, bool) {
 		if isComplete(fromLine(string(line))) {
 			return r, true
 		}
+		e.in.resume()
 		e.rl.Terminal.KickRead() // readline pauses its reader after Enter
 		if searching {
 			return readline.CharLineEnd, true // ends the search
 		}
 		return runeEnter, true
+	case readline.CharInterrupt, readline.CharDelete: // Ctrl-C and Ctrl-D do not always end the line
+		if searching || r == readline.CharDelete && len(line) > 0 {
+			e.in.resume()
+		}
 	case runeNewline:
 		return r, !searching
 	case runeUp:
