@@ -145,7 +145,8 @@ func (sh *shell) nameCandidates(text, after, word, quote string) []candidate {
 	defer cancel()
 	tables, _ := sh.session.Tables(ctx) // keywords are still offered after an error
 	c := collector{word: word, quote: quote}
-	files := sh.filesRead(ctx, text+word+after)
+	functions, _ := sh.session.Functions(ctx)
+	in := sh.scopeAt(strings.TrimSuffix(text, quote+word), strings.TrimPrefix(after, quote), tables)
 	clause, previous := lastClause(head)
 	wantsTable := slices.Contains(beforeTables, previous) || previous == "," && clause == "FROM"
 	switch {
@@ -154,20 +155,20 @@ func (sh *shell) nameCandidates(text, after, word, quote string) []candidate {
 			c.addBelow(tables, path[len(path)-1])
 		}
 		if c.found == nil { // EXTRACT and IS DISTINCT have an expression after FROM
-			sh.addAfterDot(ctx, &c, append(files, tables...), path, text+after)
+			sh.addAfterDot(&c, in, path)
 		}
 	case quote == "" && beforeOption().MatchString(head):
 		for name := range strings.FieldsSeq(fileOptions) {
 			c.add(name, " ")
 		}
 	case wantsTable:
+		c.addNames(in.ctes, " ")
 		c.addTables(tables)
 		if c.found == nil && quote == "" {
 			c.addWithSchemas(tables)
 		}
 	case quote != "":
-		c.addColumns(mentioned(append(files, tables...), "", text+word+after))
-		c.addTables(tables)
+		c.addScope(in)
 	case previous == "CLUSTER" && clause == "" && strings.Contains(strings.ToUpper(head), "ALTER CLUSTER"): // elsewhere it is a column
 		c.addKeywords("FORGET")
 	case following[previous] != "":
@@ -175,16 +176,18 @@ func (sh *shell) nameCandidates(text, after, word, quote string) []candidate {
 	case isOperand(previous) && continuing[clause] != "":
 		c.addKeywords(strings.Fields(continuing[clause])...)
 	default:
-		c.addColumns(mentioned(append(files, tables...), "", text+word+after))
-		c.addTables(tables)
-		if word != "" {
+		c.addScope(in)
+		meansAlias := slices.Contains(afterAliases, clause) && slices.ContainsFunc(in.aliases, c.extends)
+		if word != "" && !meansAlias {
 			c.addKeywords(strings.Fields(inExpressions)...)
-			functions, _ := sh.session.Functions(ctx)
 			c.addFunctions(functions)
 		}
 	}
 	return c.sorted()
 }
+
+// afterAliases are the clauses in which an alias is more likely than a function.
+var afterAliases = []string{"GROUP", "HAVING", "ORDER", "QUALIFY"}
 
 // beforeFile matches a text that the name of a file may follow.
 var beforeFile = match.Regexp(`(?i)(\b(attach|load|from|join|to|describe|summarize|read_\w+\s*\(\s*\[?)|,)\s*$`)
@@ -195,32 +198,6 @@ var beforeOption = match.Regexp(`(?i)(\bread_\w+\s*\([^()]*,|\b(with|from\s+'[^'
 // fileOptions are the common ones.
 const fileOptions = "all_varchar columns comment dates decimal delimiter encoding escape filename format header names " +
 	"nullstr on_error on_mismatch quote sample skip store_rejects thousands totals types union_by_name"
-
-// fileName matches a file that a statement uses as a table.
-var fileName = match.Regexp(`(?i)\b(?:from|join)\s+'((?:[^']|'')+)'`)
-
-// noteFiles notes the files that a statement has used as tables.
-func (sh *shell) noteFiles(text string) {
-	for _, match := range fileName().FindAllStringSubmatch(text, -1) {
-		sh.read[match[1]] = true
-	}
-}
-
-// filesRead returns the files of a statement that the session has read before, as tables. Asking
-// for their columns does not read them again.
-func (sh *shell) filesRead(ctx context.Context, text string) []engine.TableInfo {
-	var files []engine.TableInfo
-	for _, match := range fileName().FindAllStringSubmatch(text, -1) {
-		if !sh.read[match[1]] {
-			continue
-		}
-		if rows, err := sh.session.Query(ctx, "SELECT * FROM '"+match[1]+"' LIMIT 0"); err == nil {
-			files = append(files, engine.TableInfo{Name: match[1], Columns: rows.Columns()})
-			rows.Close()
-		}
-	}
-	return files
-}
 
 // collector gathers the candidates for a word.
 type collector struct {
@@ -233,6 +210,9 @@ type collector struct {
 func (c *collector) matches(text string) bool {
 	return len(text) >= len(c.word) && strings.EqualFold(text[:len(c.word)], c.word)
 }
+
+// extends reports whether text begins with the word, and is longer.
+func (c *collector) extends(text string) bool { return len(text) > len(c.word) && c.matches(text) }
 
 // add adds a candidate if it begins with the word.
 func (c *collector) add(text, after string) {
@@ -248,6 +228,20 @@ func (c *collector) addName(name, after string) {
 	case c.matches(name):
 		c.found = append(c.found, candidate{quoteName(name), after})
 	}
+}
+
+func (c *collector) addNames(names []string, after string) {
+	for _, name := range names {
+		c.addName(name, after)
+	}
+}
+
+// addScope adds the names that an expression can begin with, other than those of functions.
+func (c *collector) addScope(s *scope) {
+	c.addColumns(s.tables(""))
+	c.addNames(s.aliases, "")
+	c.addNames(s.ctes, "")
+	c.addTables(s.stored)
 }
 
 func (c *collector) addTables(tables []engine.TableInfo) {
@@ -334,9 +328,8 @@ func (c *collector) sorted() []candidate {
 	return slices.CompactFunc(c.found, func(a, b candidate) bool { return a.text == b.text })
 }
 
-// mentioned returns the table that a qualifier names, perhaps as its alias, or else the tables
-// named in a statement, or else all tables.
-func mentioned(tables []engine.TableInfo, qualifier, text string) []engine.TableInfo {
+// namedIn returns the tables whose names a text has.
+func namedIn(tables []engine.TableInfo, text string) []engine.TableInfo {
 	words := map[string]bool{}
 	for _, w := range strings.FieldsFunc(text, func(r rune) bool { return !isWordRune(r) }) {
 		words[strings.ToLower(w)] = true
@@ -344,16 +337,10 @@ func mentioned(tables []engine.TableInfo, qualifier, text string) []engine.Table
 	var named []engine.TableInfo
 	for _, t := range tables {
 		name := names.Own(t.Name)
-		if qualifier != "" && isCalled(t, qualifier, text) {
-			return []engine.TableInfo{t}
-		}
 		if words[strings.ToLower(name)] || !isPlainName(name) &&
 			(strings.Contains(text, "`"+name+"`") || strings.Contains(text, `"`+name+`"`) || strings.Contains(text, "'"+name+"'")) {
 			named = append(named, t)
 		}
-	}
-	if named == nil {
-		return tables
 	}
 	return named
 }
@@ -424,6 +411,12 @@ func (sh *shell) dotCandidates(before string) (word string, found []candidate) {
 	case "help":
 		for _, d := range dotCommands() {
 			c.add(d.name, "")
+		}
+		if c.found == nil {
+			functions, _ := sh.session.Functions(ctx)
+			for _, f := range functions {
+				c.add(f.Name, "")
+			}
 		}
 	}
 	return args, c.sorted()

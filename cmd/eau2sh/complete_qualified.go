@@ -35,11 +35,11 @@ func cutQualifiers(text string) (before string, path []string) {
 
 // members returns the members of the struct that a path names in a statement. The path begins with
 // a column, or with the schema and table before it.
-func (sh *shell) members(ctx context.Context, tables []engine.TableInfo, path []string, text string) []sqltype.Member {
+func (sh *shell) members(ctx context.Context, in *scope, path []string) []sqltype.Member {
 	qualifier := ""
 	for i, name := range path {
-		for _, t := range mentioned(tables, qualifier, text) {
-			if found := membersBelow(sh.typeOfColumn(ctx, t, name), path[i+1:]); found != nil {
+		for _, t := range in.tables(qualifier) {
+			if found := membersBelow(sh.typeOfColumn(ctx, in, t, name), path[i+1:]); found != nil {
 				return found
 			}
 		}
@@ -50,16 +50,19 @@ func (sh *shell) members(ctx context.Context, tables []engine.TableInfo, path []
 
 // typeOfColumn returns the type of a column of a table or file, or the zero type if it has no such
 // column or cannot be read.
-func (sh *shell) typeOfColumn(ctx context.Context, t engine.TableInfo, name string) sqltype.Type {
+func (sh *shell) typeOfColumn(ctx context.Context, in *scope, t engine.TableInfo, name string) sqltype.Type {
 	i := slices.IndexFunc(t.Columns, func(c engine.Column) bool { return strings.EqualFold(c.Name, name) })
 	if i < 0 {
 		return sqltype.Type{}
 	}
-	from := quoteName(names.Absolute(t.Name))
-	if sh.read[t.Name] {
-		from = "'" + t.Name + "'" // a file is named by a string literal
+	query, from := sh.session.Query, quoteName(names.Absolute(t.Name))
+	if slices.ContainsFunc(in.own, func(own engine.TableInfo) bool { return own.Name == t.Name }) {
+		query, from = sh.queryAside, in.files[t.Name]
 	}
-	rows, err := sh.session.Query(ctx, "SELECT * FROM "+from+" LIMIT 0")
+	if from == "" { // t is a subquery
+		return sqltype.Type{}
+	}
+	rows, err := query(ctx, "SELECT * FROM "+from+" LIMIT 0")
 	if err != nil {
 		return sqltype.Type{}
 	}
@@ -92,23 +95,25 @@ func membersBelow(t sqltype.Type, path []string) []sqltype.Member {
 
 // addAfterDot adds what follows a qualifier in an expression: the columns of a table, or else the
 // members of a struct, or else the tables of a schema.
-func (sh *shell) addAfterDot(ctx context.Context, c *collector, tables []engine.TableInfo, path []string, text string) {
+func (sh *shell) addAfterDot(c *collector, in *scope, path []string) {
+	ctx, cancel := context.WithTimeout(context.Background(), sh.completionTime)
+	defer cancel()
 	last := path[len(path)-1]
-	inScope := mentioned(tables, last, text)
-	if len(path) == 1 && len(inScope) == 1 && isCalled(inScope[0], last, text) {
+	inScope := in.tables(last)
+	if len(path) == 1 && len(inScope) == 1 && isCalled(inScope[0], last, in.text) {
 		c.addColumns(inScope)
 	}
 	if c.found != nil {
 		return
 	}
-	if members := sh.members(ctx, tables, path, text); members != nil {
+	if members := sh.members(ctx, in, path); members != nil {
 		for _, m := range members {
 			c.addName(m.Name, "")
 		}
 		return
 	}
-	c.addBelow(tables, last)
-	if c.found == nil { // the qualifier may be a subquery's alias, or one that is not typed yet
+	c.addBelow(in.stored, last)
+	if c.found == nil { // the qualifier may be an alias that is not typed yet
 		c.addColumns(inScope)
 	}
 }

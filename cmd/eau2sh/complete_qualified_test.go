@@ -17,7 +17,6 @@ func TestCompletionOfMembersAndSchemas(t *testing.T) {
 	sh := completionShell(t)
 	sh.session = newSession(e)
 	defer sh.session.Close()
-	sh.noteFiles("FROM 'log.jsonl'")
 	for _, text := range []string{
 		"CREATE SCHEMA shop",
 		"CREATE TABLE shop.orders (id INT, items STRUCT(sku TEXT, units INT)[])",

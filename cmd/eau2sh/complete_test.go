@@ -39,6 +39,7 @@ func TestCompletion(t *testing.T) {
 	}
 	write(t, filepath.Join("data", "it is.sor"), "")
 	sh := completionShell(t)
+	sh.interactive = true
 	sh.execute(t.Context(), statement{text: "FILE FROM 'read.sor'"})
 	for _, c := range []struct{ pending, line, want, list string }{
 		{"", "sel|", "select |", ""},

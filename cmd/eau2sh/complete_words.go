@@ -38,14 +38,15 @@ var following = map[string]string{
 // continuing maps the keyword that began a clause to the keywords that can follow a value or table
 // in it.
 var continuing = map[string]string{
-	"SELECT": "AND AS BETWEEN FROM IN IS LIKE NOT OR",
-	"FROM":   "AS CROSS GROUP HAVING INNER JOIN LEFT LIMIT ON ORDER RIGHT UNION USING WHERE",
-	"ON":     "AND BETWEEN CROSS GROUP IN INNER IS JOIN LEFT LIKE LIMIT NOT OR ORDER RIGHT UNION WHERE",
-	"WHERE":  "AND BETWEEN GROUP IN IS LIKE LIMIT NOT OR ORDER REGEXP UNION",
-	"GROUP":  "HAVING LIMIT ORDER UNION",
-	"HAVING": "AND BETWEEN IN IS LIKE LIMIT NOT OR ORDER UNION",
-	"ORDER":  "ASC DESC LIMIT",
-	"LIMIT":  "OFFSET",
+	"SELECT":  "AND AS BETWEEN FROM IN IS LIKE NOT OR",
+	"FROM":    "AS CROSS GROUP HAVING INNER JOIN LEFT LIMIT ON ORDER RIGHT UNION USING WHERE",
+	"ON":      "AND BETWEEN CROSS GROUP IN INNER IS JOIN LEFT LIKE LIMIT NOT OR ORDER RIGHT UNION WHERE",
+	"WHERE":   "AND BETWEEN GROUP IN IS LIKE LIMIT NOT OR ORDER REGEXP UNION",
+	"GROUP":   "HAVING LIMIT ORDER UNION",
+	"HAVING":  "AND BETWEEN IN IS LIKE LIMIT NOT OR ORDER UNION",
+	"QUALIFY": "AND LIMIT OR ORDER UNION",
+	"ORDER":   "ASC DESC LIMIT",
+	"LIMIT":   "OFFSET",
 }
 
 // inExpressions are the keywords that a value can begin with, or that follow a value in
@@ -100,6 +101,8 @@ func isOperand(previous string) bool {
 	switch previous {
 	case ")", "*", "NULL", "TRUE", "FALSE", "END":
 		return true
+	case "QUALIFY":
+		return false
 	}
 	return previous != "" && isWordRune(rune(previous[0])) && !isKeyword(previous)
 }

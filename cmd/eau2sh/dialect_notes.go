@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/sqltext"
@@ -41,12 +42,15 @@ type difference struct {
 }
 
 var differences = []difference{
-	{[]string{"ORDER BY"}, "NULLs sort as the least values; in the dialect duckdb they come last, with or without DESC"},
+	{[]string{nullsFirst}, "NULLs sort as the least values; in the dialect duckdb they come last, with or without DESC"},
 	{[]string{"GREATEST (", "LEAST ("}, "GREATEST and LEAST are NULL if an argument is; the dialect duckdb skips NULLs"},
 	{[]string{"REGEXP_REPLACE ("}, "REGEXP_REPLACE replaces all matches; the dialect duckdb replaces the first"},
 	{[]string{"DAYOFWEEK (", "WEEKDAY ("}, "Sunday is 1 for DAYOFWEEK and 6 for WEEKDAY; in the dialect duckdb it is 0"},
 	{[]string{timeText}, "a DATE is compared with a text as its midnight; the dialect duckdb ignores the time of the text"},
 }
+
+// nullsFirst stands for an ORDER BY that has put a NULL first.
+const nullsFirst = "ORDER BY NULL"
 
 // timeText stands for = before a string with a date and a time.
 const timeText = "= time"
@@ -54,19 +58,23 @@ const timeText = "= time"
 var dateAndTime = match.Regexp(`^'\d{4}-\d\d-\d\d[ T]\d\d:\d\d`)
 
 // noteDifferences tells of each difference the first time that a statement has it.
-func (sh *shell) noteDifferences(text string) {
+func (sh *shell) noteDifferences(ctx context.Context, st statement, took time.Duration) {
 	if !sh.interactive || sh.choseDialect {
 		return
 	}
-	pairs := wordPairs(text)
+	pairs := wordPairs(st.text)
 	sh.choseDialect = pairs["SET DIALECT"] || sh.dialect() != defaultDialect
 	if sh.choseDialect || sh.depth > 0 {
 		return
 	}
+	isMet := func(words string) bool {
+		if words == nullsFirst {
+			return pairs["ORDER BY"] && sh.sortedNullsFirst(ctx, st, took)
+		}
+		return pairs[words]
+	}
 	for i, d := range differences {
-		isMet := slices.ContainsFunc(d.words, func(w string) bool { return pairs[w] })
-		saysWhere := d.words[0] == "ORDER BY" && (pairs["NULLS FIRST"] || pairs["NULLS LAST"])
-		if isMet && !saysWhere && !slices.Contains(sh.noted, i) {
+		if !slices.Contains(sh.noted, i) && slices.ContainsFunc(d.words, isMet) {
 			sh.noted = append(sh.noted, i)
 			sh.note("note: " + d.note)
 		}

@@ -66,6 +66,7 @@ func (f *fakeSession) Query(ctx context.Context, text string, args ...any) (resu
 	case "FILE":
 		return newList("autumn STRING").result(), nil
 	case "SELECT":
+		text, _, _ = strings.Cut(text, " ORDER BY ")
 		if strings.HasPrefix(text, "SELECT * FROM '") {
 			return newList("autumn STRING").result(), nil
 		}

@@ -453,7 +453,7 @@ func TestExitCodesOfTheProcess(t *testing.T) {
 func TestThePromptTellsOfTheDialectUnlessOneIsChosen(t *testing.T) {
 	for args, want := range map[string]int{"--no-init": 1, "--dialect=standard": 0} {
 		term := startTerminal(t, 140, 40, args)
-		term.send(".mode csv\rSELECT * FROM 'a' ORDER BY 1;\rSELECT * FROM 'a' order by 1;\rSELECT 'GREATEST (';\r.help load\r")
+		term.send("SELECT NULL ORDER BY 1;\rSELECT NULL ORDER BY 1;\rSELECT 'GREATEST (';\r.help load\r")
 		term.awaitEnd("docs/loading.md\neau2> ▮")
 		shown := term.shown()
 		if strings.Count(shown, "EAU2_DIALECT=duckdb") != want || strings.Count(shown, "note: ") != want {

@@ -76,6 +76,15 @@ func (sh *shell) inTransaction() bool {
 	return ok && s.InTransaction()
 }
 
+// queryAside runs a query that the user has not asked for. It stays outside the open transaction,
+// which its failure would abort.
+func (sh *shell) queryAside(ctx context.Context, text string, args ...any) (result, error) {
+	if s, ok := sh.session.(dbSession); ok && s.InTransaction() {
+		return newSession(s.db).Query(ctx, text, args...)
+	}
+	return sh.session.Query(ctx, text, args...)
+}
+
 var errUncommitted = errors.New("the open transaction was rolled back, because it had no COMMIT")
 
 // openEngine opens the session of an engine in this process. It is an opener.

@@ -49,7 +49,7 @@ type shell struct {
 	choseDialect bool            // by a flag, the environment or SET
 	noted        []int           // the differences that the user has been told
 	splitter     engine.Splitter // has the dialect of the next statement
-	read         map[string]bool // files that statements have used as tables
+	read         map[string]bool // files that statements at the prompt have read
 	depth        int             // number of .read commands that run, each inside another
 	quit         bool            // .quit was given
 	quiet        bool            // do not show the messages of statements without rows
@@ -238,9 +238,10 @@ func (sh *shell) execute(ctx context.Context, st statement) error {
 		sh.note(message)
 	}
 	sh.warn(rows.Warnings())
-	sh.noteDifferences(st.text)
+	elapsed := time.Since(start)
+	sh.noteDifferences(ctx, st, elapsed)
 	if sh.settings.timing {
-		took := fmt.Sprintf("%v, %s", roundDuration(time.Since(start)), plural(seen.rows, "row"))
+		took := fmt.Sprintf("%v, %s", roundDuration(elapsed), plural(seen.rows, "row"))
 		if !seen.paged.IsZero() { // the rest is the user's time
 			took = roundDuration(seen.paged.Sub(start)) + " until the pager opened"
 		}
