@@ -29,7 +29,7 @@ func dotCommands() []dotCommand {
 		{"exit", "", "leave", (*shell).dotQuit},
 		{"functions", "[PATTERN]", "list the functions", (*shell).dotFunctions},
 		{"headers", "on|off", "show the names of columns", (*shell).dotHeaders},
-		{"help", "[PATTERN]", "show these lines", (*shell).dotHelp},
+		{"help", "[PATTERN]", "show these lines, or how to write a statement or function", (*shell).dotHelp},
 		{"histogram", "TABLE COL", "draw how the values of a column are distributed", (*shell).dotHistogram},
 		{"import", "FILE TABLE", "load a file as a table, or append it to one", (*shell).dotImport},
 		{"last", "[run]", "show all of the last result; run: repeat its statement", (*shell).dotLast},
@@ -162,13 +162,17 @@ func (sh *shell) dotHelp(ctx context.Context, pattern string) error {
 		fmt.Fprintf(&text, "%-22s %s\n", strings.TrimSpace("."+c.name+" "+c.args), c.doc)
 	}
 	text.WriteString(helpOfStatements(pattern))
-	switch {
-	case text.Len() == 0:
-		return fmt.Errorf("no command is like %q: .help lists them all", pattern)
-	case pattern == "":
+	if pattern != "" {
+		functions, _ := sh.session.Functions(ctx) // the commands need no node
+		text.WriteString(helpOfFunctions(functions, pattern, text.Len() == 0))
+		if text.Len() == 0 {
+			return errNoHelp(functions, pattern)
+		}
+	} else {
 		text.WriteString(`
 A statement ends with a semicolon, or with \G to show a line for each value.
 .help sql shows common statements, and .help load those with that word.
+.help round shows a function, and .functions lists them all.
 A file is a table: SELECT COUNT(*) FROM 'commits.sor';
 SHOW [ALL] QUERIES lists what runs now, and KILL id ends it.
 Commands can be shortened: .t for .tables would be ambiguous, .ta is enough.

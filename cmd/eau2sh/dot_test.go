@@ -84,7 +84,7 @@ func TestDotCommands(t *testing.T) {
 		{"params", ".param a=1\n.param", "parameter\tvalue\na\t1\n", ""},
 		{"connect to nothing", ".connect", "", "error: .connect takes HOST:PORT\n"},
 		{"help for one", ".help timer", ".timer on|off          show how long each statement takes\n", ""},
-		{"help for nothing", ".help xyzzy", "", "error: no command is like \"xyzzy\": .help lists them all\n"},
+		{"help for nothing", ".help xyzzy", "", "error: no command is like \"xyzzy\": .help lists them all, and .functions the functions\n"},
 		{"show", ".mode box\n.show", "mode     box\nheaders  on\ntimer    off\npager    auto\nvertical off\nbail     on\n" +
 			"maxrows  auto (what fits a terminal, all elsewhere)\noutput   off (standard output)\ntimeout  none\n", ""},
 		{"pipe", ".pipe tr a-z A-Z\nSELECT 'abc';\nSELECT 'abc';", "+-----+\n| X1  |\n+-----+\n| ABC |\n+-----+\nx1\nabc\n", ""},

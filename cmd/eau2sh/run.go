@@ -204,9 +204,9 @@ func (sh *shell) loadAll(ctx context.Context, loads []load) error {
 		case errors.Is(err, engine.ErrTableExists):
 			sh.report(errors.New(l.notLoaded() + "\nwithout the file on the command line, the table is used as it is"))
 		case errors.As(err, &inStatement): // the user has not written this statement
-			sh.report(errors.New(inStatement.Msg))
+			sh.report(l.explain(errors.New(inStatement.Msg)))
 		default:
-			sh.report(err)
+			sh.report(l.explain(err))
 		}
 		if first == nil {
 			first = err
