@@ -114,6 +114,7 @@ func (m mcpServer) server() *mcp.Server {
 			"A missing value is NULL. Write a date as DATE '2024-01-05'. SHOW FUNCTIONS LIKE '%date%' finds functions. " +
 			"Aggregate in SQL instead of reading many rows.",
 	})
+	s.AddReceivingMiddleware(limitAnswers)
 	reads := &mcp.ToolAnnotations{ReadOnlyHint: true}
 	mcp.AddTool(s, &mcp.Tool{Name: "tables", Annotations: reads, Description: "List the tables with their columns, types and numbers of rows."}, m.tables)
 	mcp.AddTool(s, &mcp.Tool{
@@ -168,17 +169,27 @@ func (m mcpServer) query(ctx context.Context, _ *mcp.CallToolRequest, q queryArg
 	if q.Rows <= 0 {
 		q.Rows = 100
 	}
+	var csv limitedText
+	_, err = rows.Write(&csv, engine.WriteOptions{MaxRows: q.Rows})
 	var b strings.Builder
-	if _, err := rows.Write(&b, engine.WriteOptions{MaxRows: q.Rows}); err != nil {
+	switch {
+	case csv.isFull:
+		b.WriteString(wholeRows(csv.String()))
+		fmt.Fprintf(&b, "… and more: an answer has at most %s, so select fewer rows, or the LEFT of long values\n",
+			byteSize(maxRowBytes))
+	case err != nil:
 		return nil, nil, err
-	}
-	if rows.Next() {
-		fmt.Fprintf(&b, "… and more rows: only the first %d are shown\n", q.Rows)
+	case rows.Next():
+		fmt.Fprintf(&b, "%s… and more rows: only the first %d are shown\n", csv.String(), q.Rows)
+	case rows.Err() != nil:
+		return nil, nil, rows.Err()
+	default:
+		b.WriteString(csv.String())
 	}
 	for _, w := range rows.Warnings() {
 		fmt.Fprintf(&b, "warning: %s\n", w)
 	}
-	return says(b.String()), nil, rows.Err()
+	return says(b.String()), nil, nil
 }
 
 func says(text string) *mcp.CallToolResult {

@@ -48,6 +48,9 @@ func queryAsModel(t *testing.T, dialect string) {
 		{"query", map[string]any{"sql": "COPY prices TO 'x.csv'"}, "COPY is not allowed here", true},
 		{"query", map[string]any{"sql": "SELECT * FROM '" + file + "'"}, "can only read tables, and no files", true},
 		{"query", map[string]any{"sql": "SELECT COUNT(*) AS n FROM prices"}, "n\n2\n", false},
+		{"query", map[string]any{"sql": "SELECT REPEAT('<', 9000000) AS s"}, "<<…\n… and more: an answer has", false},
+		{"query", map[string]any{"sql": "SELECT CONCAT(REPEAT(CHR(10), 300000), 'z') FROM range(99)"}, "z\"\n… and more:", false},
+		{"query", map[string]any{"sql": "SELECT ERROR(REPEAT('<', 9000000))"}, "<<", true},
 		{"query", map[string]any{"sql": "SHOW dialect"}, dialect, false},
 	} {
 		r, err := s.CallTool(t.Context(), &mcp.CallToolParams{Name: c.tool, Arguments: c.args})
@@ -55,7 +58,7 @@ func queryAsModel(t *testing.T, dialect string) {
 			t.Fatal(err)
 		}
 		if text := r.Content[0].(*mcp.TextContent).Text; !strings.Contains(text, c.want) || r.IsError != c.failed {
-			t.Errorf("%s %v: error %v, %q", c.tool, c.args, r.IsError, text)
+			t.Errorf("%s %v: error %v, %q", c.tool, c.args, r.IsError, text[max(0, len(text)-500):])
 		}
 	}
 	if err := s.Close(); err != nil {

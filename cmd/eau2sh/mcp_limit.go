@@ -1,0 +1,65 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/modelcontextprotocol/go-sdk/mcp"
+)
+
+// The rows of an answer have at most maxRowBytes, and all of it maxAnswerBytes. JSON may take six
+// bytes for one, and the protocol's client for Go refuses a message of more than 16 MiB.
+const (
+	maxRowBytes    = 2_000_000
+	maxAnswerBytes = maxRowBytes + 100_000
+)
+
+// limitedText is a writer that takes maxRowBytes, and then fails.
+type limitedText struct {
+	text   []byte
+	isFull bool
+}
+
+func (t *limitedText) Write(b []byte) (int, error) {
+	n := min(len(b), maxRowBytes-len(t.text))
+	t.text = append(t.text, b[:n]...)
+	if n < len(b) {
+		t.isFull = true
+		return n, errors.New("the answer is full")
+	}
+	return n, nil
+}
+
+func (t *limitedText) String() string { return string(t.text) }
+
+// wholeRows returns the beginning of a CSV without its last, incomplete row, unless that is the
+// first one after the header.
+func wholeRows(csv string) string {
+	lines, end, isQuoted := 0, 0, false
+	for i := range len(csv) {
+		isQuoted = isQuoted != (csv[i] == '"')
+		if csv[i] == '\n' && !isQuoted {
+			lines, end = lines+1, i+1
+		}
+	}
+	if lines < 2 {
+		return strings.ToValidUTF8(csv, "") + "…\n"
+	}
+	return csv[:end]
+}
+
+// limitAnswers cuts all that a tool returns, such as a list of tables or an error.
+func limitAnswers(next mcp.MethodHandler) mcp.MethodHandler {
+	return func(ctx context.Context, method string, request mcp.Request) (mcp.Result, error) {
+		result, err := next(ctx, method, request)
+		if r, ok := result.(*mcp.CallToolResult); ok && r != nil {
+			for _, content := range r.Content {
+				if c, ok := content.(*mcp.TextContent); ok && len(c.Text) > maxAnswerBytes {
+					c.Text = strings.ToValidUTF8(c.Text[:maxAnswerBytes], "") + "\n… and more, which is too long\n"
+				}
+			}
+		}
+		return result, err
+	}
+}
