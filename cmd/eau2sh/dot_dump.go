@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // dotDump writes a script that makes the objects again, with the rows of one snapshot.
@@ -105,6 +106,7 @@ func (sh *shell) readRows(ctx context.Context, text string, read func(result) er
 type bulkInsert struct {
 	head  string
 	bytes int // the size of the current statement
+	rows  int // those of all statements
 	tuples
 }
 
@@ -120,7 +122,8 @@ func (s *bulkInsert) row(b []byte, r result) []byte {
 	}
 	b = s.appendTuple(append(append(b, before...), "\n  "...), r)
 	s.bytes += len(b) - start
-	if s.bytes >= bulkBytes {
+	s.rows++
+	if s.bytes >= bulkBytes && (s.rows >= sqltext.FirstInsertRows || len(s.asWritten) == 0) {
 		return s.end(b)
 	}
 	return b

@@ -179,3 +179,44 @@ func TestADumpWarnsOfATableThatBecomesStrict(t *testing.T) {
 		t.Errorf("got %q", stderr)
 	}
 }
+
+func TestADumpReplaysRowsThatWouldFailTheirConstraintsNow(t *testing.T) {
+	t.Parallel()
+	const objects = `CREATE MACRO small(x) AS x < 10; CREATE MACRO folded(x) AS x; CREATE MACRO gone(x) AS x > 0;
+		CREATE DOMAIN d AS INT CHECK (gone(value)); CREATE TABLE p (id INT PRIMARY KEY); INSERT INTO p VALUES (1), (2);
+		SET TimeZone = 'Asia/Tokyo';
+		CREATE TABLE t (n INT REFERENCES p CHECK (small(n)), z TIMESTAMPTZ CHECK (hour(z) = 9));
+		CREATE UNIQUE INDEX i ON t (folded(n)); INSERT INTO t VALUES (1, '2024-06-03 09:00'), (2, NULL);
+		CREATE TABLE u (n INT CHECK (gone(n)), made TIMESTAMPTZ CHECK (made = now())); INSERT INTO u VALUES (1, now());
+		CREATE OR REPLACE MACRO small(x) AS x < 0; CREATE OR REPLACE MACRO folded(x) AS 0; DROP MACRO gone;`
+	p := newProgram(t)
+	dump := p.outputOf(t, objects+"\n.dump")
+	if got := p.outputOf(t, dump+".dump\nSELECT count(*) FROM t, u;"); got != dump+"2\n" {
+		t.Errorf("got\n%s\nafter\n%s", got, dump)
+	}
+	_, stderr, _ := p.run("--dialect", "duckdb", "-e", dump+"INSERT INTO t VALUES (1, NULL)")
+	if !strings.Contains(stderr, "t_n_check CHECK (small(n)) of t does not hold") {
+		t.Errorf("a new row got %q", stderr)
+	}
+}
+
+func TestADumpKeepsTheSpellingOfAllTimes(t *testing.T) {
+	t.Parallel()
+	p, file := newProgram(t), filepath.Join(t.TempDir(), "f.csv")
+	pad := strings.Repeat("x", bulkBytes) // the first row must not be alone in its INSERT
+	write(t, file, "a,b,c,z,t,pad\n15-Jan-2024,15.01.2024,1/2/24,2024-01-02T10:00:00+02:00,9:05,"+pad+"\n"+
+		"16-Feb-2024,16.01.2024,1/22/24,\"Jan 5, 2024 10:00\",10:00 PM,\n")
+	const view = "CREATE VIEW v AS SELECT CONCAT_WS('|', a, b, c, z, t, MONTH(c), EPOCH(z)) FROM t;"
+	for _, load := range []string{
+		"LOAD '" + file + "' INTO t;",
+		"CREATE TABLE t (a DATE, b DATE, c DATE, z TIMESTAMPTZ, t TIME, pad TEXT) WITH (strict = true);" +
+			"COPY t FROM '" + file + "' (HEADER);",
+	} {
+		objects := "SET dialect = standard;" + load + view + "SET dialect = duckdb;\n"
+		dump := p.outputOf(t, objects+".dump")
+		got := p.outputOf(t, "SET TimeZone = 'Asia/Tokyo';"+dump+"FROM v;")
+		if want := p.outputOf(t, objects+"FROM v;"); got != want || !strings.Contains(got, "15-Jan") {
+			t.Errorf("%s: got %q, want %q", load, got, want)
+		}
+	}
+}

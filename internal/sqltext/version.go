@@ -38,6 +38,20 @@ func IsUnversioned(statement string) bool {
 	return strings.HasSuffix(strings.TrimRight(statement, "; \t\r\n"), Unversioned)
 }
 
+// Dumped ends a statement of a dump that adds a constraint, but comes before Unversioned. Such a
+// statement trusts the rows to have passed all CHECKs and unique indexes: they did so at another
+// time, in another zone or with other macros.
+const Dumped = " /* from a dump */"
+
+// IsDumped reports whether a statement ends with Dumped.
+func IsDumped(statement string) bool {
+	return strings.HasSuffix(strings.TrimSuffix(strings.TrimRight(statement, "; \t\r\n"), Unversioned), Dumped)
+}
+
+// FirstInsertRows is how many rows the first INSERT of a dump has at least, if its table has them
+// and keeps the spelling of times. A strict table must learn the order of day and month from these.
+const FirstInsertRows = 100
+
 // Mark returns a text as it is stored. The text must end with a token, or be empty.
 func (m Marker) Mark(text string) string {
 	if m.Version == NoVersion || text == "" {

@@ -297,6 +297,9 @@ func (d *definition) checkStrict(ctx context.Context, passed []cluster.Check) er
 	}
 	defer t.Release()
 	schema := t.Schema()
+	if sqltext.IsDumped(d.s.text) {
+		schema.Checks, schema.Indexes = nil, nil
+	}
 	if len(passed) > 0 { // they must still bind, although a type that they name may have changed
 		if err := s.core.checkRowsBy(s.ctx, t, cluster.Schema{Checks: schema.Checks}, t.Chunks()); err != nil {
 			return err

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/tables/names"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
@@ -46,7 +47,7 @@ func (s *statement) namedType(name string, st *syntax.NamedType) (t catalog.Name
 		err := s.planner.lookUp(func() error {
 			return sql.CheckCondition(s.ctx, check, declaredType(value), s.planner)
 		})
-		if err != nil {
+		if err != nil && !sqltext.IsDumped(s.text) {
 			return t, inStoredSQL("a CHECK of "+d.table, err)
 		}
 		t.Checks = append(t.Checks, check)

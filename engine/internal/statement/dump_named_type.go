@@ -23,5 +23,8 @@ func (d *dump) addNamedType(name string, t catalog.NamedType) {
 	if rules != "" {
 		kind = "DOMAIN "
 	}
+	if len(t.Checks) > 0 {
+		rules += sqltext.Dumped
+	}
 	d.add(modeIn(t.Base.Dialect, true), "CREATE "+kind+dumpedName(name)+" AS "+base+rules)
 }

@@ -1,7 +1,6 @@
 package statement
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -29,8 +28,8 @@ func (d *dump) columnsOf(t *cluster.Table) (columns sqltype.Schema, err error) {
 	return columns, err
 }
 
-// addTable adds a table with its rows. Defaults and CHECKs of other dialects or rules get
-// statements of their own, so that they keep their meaning.
+// addTable adds a table with its rows. CHECKs follow the rows, which might not pass them again.
+// Defaults of other dialects or rules get statements of their own, so that they keep their meaning.
 func (d *dump) addTable(t *cluster.Table) error {
 	columns, err := d.columnsOf(t)
 	if err != nil {
@@ -49,12 +48,7 @@ func (d *dump) addTable(t *cluster.Table) error {
 			inline.Columns[i].Default = ""
 		}
 	}
-	versions := map[string]string{}
-	for _, c := range stored.Checks {
-		versions[c.Name] = versionOf(c.Condition)
-	}
-	isForeign := func(c cluster.Check) bool { return modeIn(c.Dialect, true) != mode || versions[c.Name] != "" }
-	inline.Checks, inline.ForeignKeys = slices.DeleteFunc(inline.Checks, isForeign), nil
+	inline.Checks, inline.ForeignKeys = nil, nil
 	d.add(mode, "CREATE TABLE "+name+" "+definitionText(mode.dialect, columns, inline))
 	if !stored.Strict && slices.ContainsFunc(columns.Kinds, sqltype.Kind.HasEnums) {
 		Warn(d.ctx, "the dump makes "+t.Name()+" a strict table, because it has an enum; "+
@@ -70,14 +64,15 @@ func (d *dump) addTable(t *cluster.Table) error {
 			d.add(defaultModes[i], alter+" ALTER COLUMN "+dumpedName(c.Name)+text)
 		}
 	}
-	for _, c := range shown.Checks {
-		if isForeign(c) {
-			text := " CHECK (" + c.Condition + ")" + versions[c.Name]
-			d.add(modeIn(c.Dialect, true), alter+" ADD CONSTRAINT "+dumpedName(c.Name)+text)
-		}
+	for i, c := range shown.Checks {
+		text := " CHECK (" + c.Condition + ")" + sqltext.Dumped + versionOf(stored.Checks[i].Condition)
+		d.add(modeIn(c.Dialect, true), alter+" ADD CONSTRAINT "+dumpedName(c.Name)+text)
 	}
 	for _, k := range shown.ForeignKeys {
 		key := dumpedName(k.Name) + " " + pgcatalog.ForeignKeyText(k, dumpedName(k.Table), dumpedName)
+		if len(stored.Checks)+len(stored.Indexes) > 0 {
+			key += sqltext.Dumped
+		}
 		d.links = append(d.links, link{alter + " ADD CONSTRAINT " + key, "the foreign key " + k.Name, k.Table})
 	}
 	d.addIndexesAndComments(t)
@@ -122,8 +117,9 @@ func widenReals(t sqltype.Type) sqltype.Type {
 
 // addRows adds the beginning of an INSERT, and the query for its rows.
 func (d *dump) addRows(t *cluster.Table, columns sqltype.Schema, mode scriptMode) {
-	// Only the standard dialect takes all that a load leaves among times: n/a, nanoseconds.
-	if !mode.strict && slices.ContainsFunc(columns.Kinds, sqltype.Kind.HasTimes) {
+	// Only the standard dialect keeps the spelling of times, applies no zone to them, and takes all
+	// that a load leaves among them: n/a, nanoseconds.
+	if slices.ContainsFunc(columns.Kinds, sqltype.Kind.HasTimes) {
 		mode.dialect = syntax.Standard
 	}
 	text := "INSERT INTO " + dumpedName(t.Name())
@@ -132,23 +128,12 @@ func (d *dump) addRows(t *cluster.Table, columns sqltype.Schema, mode scriptMode
 	}
 	d.add(mode, text+" VALUES")
 	step := d.script[len(d.script)-1]
-	// Without the offsets that such a dialect shows, the INSERT would apply the zone of its session.
-	needsOffsets := mode.dialect.Rules().SessionZones && slices.ContainsFunc(columns.Kinds, sqltype.Kind.HasInstants)
-	from := " FROM " + names.Quote(names.Absolute(t.Name()), sqltext.QuoteName)
-	if needsOffsets {
-		step[1] = "SELECT " + withScales(columns, "CAST(%s AS TEXT)") + from
-		return
-	}
-	step[1] = "SELECT " + withScales(columns, "TO_JSON(%s)") + from
-	step[2] = ""
-	if mode.strict {
-		return
-	}
+	step[1] = "SELECT " + withScales(columns) + " FROM " + names.Quote(names.Absolute(t.Name()), sqltext.QuoteName)
 	var asWritten []string
 	for col, c := range columns.Columns {
 		switch k := columns.Kinds.At(col); {
-		case !k.Of.IsTime() || !k.Order.Known():
-		case d.showsOrder(t, col):
+		case !k.Of.IsTime():
+		case !k.Order.Known() || d.showsOrder(t, col):
 			asWritten = append(asWritten, strconv.Itoa(col+1))
 		default:
 			Warn(d.ctx, "the dump spells the times in "+t.Name()+"."+c.Name+
@@ -159,8 +144,8 @@ func (d *dump) addRows(t *cluster.Table, columns sqltype.Schema, mode scriptMode
 }
 
 // withScales returns the select list for the rows of a table. A result lacks the scale of each
-// DECFLOAT, so format must make a text with it, in the dialect of the query.
-func withScales(columns sqltype.Schema, format string) string {
+// DECFLOAT, so these become texts.
+func withScales(columns sqltype.Schema) string {
 	if !slices.ContainsFunc(columns.Kinds, func(k sqltype.Kind) bool { return k.AnyScale }) {
 		return "*"
 	}
@@ -168,17 +153,18 @@ func withScales(columns sqltype.Schema, format string) string {
 	for i, c := range columns.Columns {
 		list[i] = sqltext.QuoteName(c.Name)
 		if columns.Kinds.At(i).AnyScale {
-			list[i] = "CASE WHEN " + list[i] + " IS NOT NULL THEN " + fmt.Sprintf(format, list[i]) + " END"
+			list[i] = "CASE WHEN " + list[i] + " IS NOT NULL THEN TO_JSON(" + list[i] + ") END"
 		}
 	}
 	return strings.Join(list, ", ")
 }
 
 // showsOrder reports whether the times in a column of t would tell a new table whether their day or
-// their month comes first. It leaves errors to the query for the rows.
+// their month comes first, as far as they need that. It leaves errors to the query for the rows.
 func (d *dump) showsOrder(t *cluster.Table, col int) bool {
-	want := t.Kinds().At(col).Order &^ times.ShortYears
+	order, isStrict := t.Kinds().At(col).Order, t.Schema().Strict
 	var hasUnclear, hasOthers bool
+	rows := 0
 	for chunk := range t.Chunks() {
 		a, err := t.Column(task.Once(d.ctx), chunk, col)
 		if err != nil {
@@ -187,11 +173,12 @@ func (d *dump) showsOrder(t *cluster.Table, col int) bool {
 		a = a.Texts()
 		for row := range a.N {
 			v := a.Value(row)
-			switch orders := times.OrdersOf(v.Str) &^ times.ShortYears; {
+			rows++
+			switch {
 			case !v.Valid:
-			case orders == want:
-				return true
-			case orders != 0:
+			case times.OrdersOf(v.Str)&^times.ShortYears == order&^times.ShortYears:
+				return !isStrict || !hasUnclear || rows <= sqltext.FirstInsertRows
+			case needsOrder(v.Str, order):
 				hasUnclear = true
 			default:
 				hasOthers = true
@@ -201,7 +188,16 @@ func (d *dump) showsOrder(t *cluster.Table, col int) bool {
 			}
 		}
 	}
-	return false
+	return !hasUnclear
+}
+
+// needsOrder reports whether a text is a time only in some order, such as that of its column.
+func needsOrder(text string, order times.Order) bool {
+	if _, ok := times.Parse(text, 0); ok {
+		return false
+	}
+	_, ok := times.Parse(text, order)
+	return ok || times.OrdersOf(text) != 0
 }
 
 // addView adds a view, which may be materialized.
@@ -266,8 +262,11 @@ func (d *dump) fitsQuery(schema cluster.Schema) bool {
 func (d *dump) addIndexesAndComments(t *cluster.Table) {
 	for i, x := range catalog.Shown(t.Schema()).Indexes {
 		mode, key := modeIn(x.Dialect, true), t.Schema().Indexes[i].Keys[0]
-		text := pgcatalog.IndexText(x, dumpedName(x.Name), dumpedName(t.Name())) + versionOf(key)
-		d.inZoneOf(key, mode, func() { d.add(mode, text) })
+		text := pgcatalog.IndexText(x, dumpedName(x.Name), dumpedName(t.Name()))
+		if x.Unique {
+			text += sqltext.Dumped
+		}
+		d.inZoneOf(key, mode, func() { d.add(mode, text+versionOf(key)) })
 	}
 	for _, comment := range commentStatements(t) {
 		d.add(scriptMode{d.own.dialect, true}, comment)
