@@ -3,6 +3,7 @@ package pgwire
 import (
 	"bufio"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -332,6 +333,9 @@ func (c *conn) close() {
 
 // farewell tells the client why the connection ends.
 func (c *conn) farewell() {
+	if secure, ok := c.net.(*tls.Conn); ok {
+		defer secure.Close() // libpq takes an end without close_notify for a failure
+	}
 	if err := context.Cause(c.ctx); err != io.EOF {
 		c.send(c.response("FATAL", err))
 	}

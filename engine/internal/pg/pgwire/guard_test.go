@@ -63,6 +63,18 @@ func TestTLS(t *testing.T) {
 	must(t, c.Ping(t.Context()))
 	c.Close(t.Context())
 
+	// libpq takes a cancellation for a failure if the socket closes before TLS does.
+	canceller := dial(t, n.addr)
+	canceller.Send(&pgproto3.SSLRequest{})
+	must(t, canceller.Flush())
+	canceller.Read(make([]byte, 1))
+	secure := tls.Client(abrupt{canceller}, config.TLSConfig)
+	request, _ := (&pgproto3.CancelRequest{ProcessID: 1, SecretKey: make([]byte, 4)}).Encode(nil)
+	secure.Write(request)
+	if _, err := secure.Read(make([]byte, 1)); err != io.EOF {
+		t.Errorf("a cancellation ends with %v", err)
+	}
+
 	early := dial(t, n.addr) // what comes before the handshake is not read after it
 	early.Send(&pgproto3.SSLRequest{})
 	early.Send(startup)
@@ -71,6 +83,17 @@ func TestTLS(t *testing.T) {
 	if tls.Client(early, config.TLSConfig).Handshake() == nil {
 		t.Error("the handshake has worked")
 	}
+}
+
+// abrupt is a connection whose end is an error, which package tls does not make of it.
+type abrupt struct{ net.Conn }
+
+func (c abrupt) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	if err == io.EOF {
+		err = io.ErrUnexpectedEOF
+	}
+	return n, err
 }
 
 // public is a listener on loopback that claims another address.
