@@ -8,7 +8,10 @@ export LC_ALL=C # the order of files
 version=$VERSION
 case $version in
 v[0-9]*) ;;
-*) version=v0.0.0-$(git log -1 --date=format:%Y%m%d --format=%cd)-$version ;; # there is no tag
+*) # Without a tag, this is a version before the release that the source will become.
+	release=$(sed -n 's/^[[:space:]]*Number = "\(.*\)"$/\1/p' internal/release/doc.go)
+	version=v${release:?the number of the release is missing}.0-$(git log -1 --date=format:%Y%m%d --format=%cd)-$version
+	;;
 esac
 go=${GO:-go}
 
