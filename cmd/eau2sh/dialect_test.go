@@ -56,6 +56,10 @@ func TestClientsOfANodeInTheDialectDuckDB(t *testing.T) {
 		}
 	}
 
+	if got, _, _ := p.run("--connect", s.addr, "--no-header", "-e", "SHOW strict; SHOW constraints"); got != "on\non\n" {
+		t.Errorf("SHOW has %q", got)
+	}
+
 	_, port, found := strings.Cut(s.line(t, ""), "psql -h localhost -p ")
 	if !found {
 		t.Fatal("the node does not name its port")

@@ -289,7 +289,7 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 		return nil, err
 	}
 	set, isSet := st.(*syntax.Set)
-	if !isSet && dependsOnRoles(st) {
+	if !isSet && (dependsOnRoles(st) || isOfNode(st, q)) {
 		return c.submit(ctx, st, q)
 	} else if isSet && (set.Uses.Name != "" || dependsOnRoles(st)) { // only the node knows its schemas and roles
 		checked, err := c.submit(ctx, st, q)
@@ -306,6 +306,12 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 		return r, err
 	}
 	return c.submit(ctx, st, q)
+}
+
+// isOfNode reports whether st shows a setting that q leaves to the node.
+func isOfNode(st syntax.Statement, q query) bool {
+	show, ok := st.(*syntax.ShowSetting)
+	return ok && q.Strict == nil && (show.Name == "strict" || show.Name == "constraints")
 }
 
 // newQuery returns a statement with the settings of the session.
