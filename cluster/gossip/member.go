@@ -177,7 +177,11 @@ func (t *members) setLocked(m Member) bool {
 	t.byID[m.ID] = m
 	delete(t.joining, m.ID)
 	t.notify()
-	t.log.Info("member is "+m.State.String(), "id", m.ID, "name", m.Name, "address", m.Gossip)
+	event := "member is " + m.State.String()
+	if m.State == Left {
+		event = "member has left"
+	}
+	t.log.Info(event, "id", m.ID, "name", m.Name, "address", m.Gossip)
 	return m.State == Alive && (old.State != Alive || old.Session != m.Session)
 }
 

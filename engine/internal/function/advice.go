@@ -1,6 +1,8 @@
 package function
 
 import (
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -24,7 +26,7 @@ func CastAdvice(x, s string, t column.Type) string {
 		return "compare " + x + " with the strings that mean true; " + silent
 	case plain && t == column.Int:
 		return "it is beyond INT, and CAST(" + x + " AS LONG_DIGITS) keeps all digits; " + silent
-	case isAmount(s):
+	case looksLikeAmount(s):
 		return amountAdvice(x, s) + "; " + silent
 	}
 	return excludeAdvice(x, s) + "; " + silent
@@ -77,12 +79,22 @@ func (c Check) Describe(x, s string, of column.TextKind) (effect, advice string)
 	case c == CheckText && (clock || isUnsortedTime(s)):
 	case digits && IsUnclearAmount(s):
 		return pointAssumed, pointAdvice(x)
-	case (digits || c == CheckText) && !isAmount(s):
+	case (digits || c == CheckText) && !looksLikeAmount(s):
 		return "bytes were compared instead of numbers for", excludeAdvice(x, s)
 	case digits, c == CheckText:
 		return "bytes were compared instead of numbers for", amountAdvice(x, s)
 	}
 	return "bytes were compared instead of times for", timeAdvice(x, s)
+}
+
+// looksLikeAmount is isAmount, except for an IP address, whose points do not group thousands.
+func looksLikeAmount(s string) bool {
+	parts := strings.Split(s, ".")
+	isNoByte := func(part string) bool {
+		_, err := strconv.ParseUint(part, 10, 8)
+		return err != nil || len(part) > 1 && part[0] == '0'
+	}
+	return isAmount(s) && (len(parts) != 4 || slices.ContainsFunc(parts, isNoByte))
 }
 
 func amountAdvice(x, s string) string {

@@ -22,7 +22,7 @@ var jsonFunctions = []*Func{
 		Overloads: overloads(ofJSON(column.String, 0, jsonString))},
 	{Name: "JSON_ARRAY_LENGTH", Aliases: []string{"JSON_LENGTH"}, Class: classJSON,
 		Usage: "JSON_ARRAY_LENGTH(json[, path])", Doc: "the number of members of an array or object",
-		Overloads: overloads(ofJSON(column.Int, 1, func(out *vector.Vec, i int, part string) error { out.Int[i] = jsontext.Len(part); return nil }))},
+		Overloads: overloads(ofJSON(column.Int, 1, jsonLength))},
 	{Name: "JSON", Class: classJSON, Shape: sqltype.AnyJSON, Usage: "JSON(s)", Doc: "s as JSON without white space", Overloads: allSafe(text1(compactJSON))},
 	{Name: "JSON_CONTAINS", Class: classJSON, JSON: JSONTraits{NoPath: true}, Usage: "JSON_CONTAINS(json, part)",
 		Doc:       "whether some value in json equals the JSON part, or has all its members or elements",
@@ -45,6 +45,14 @@ var jsonFunctions = []*Func{
 	{Name: "TO_JSON", Aliases: []string{"JSON_QUOTE"}, Class: classJSON, Time: TimeTraits{Zone: WritesOffset},
 		Usage: "TO_JSON(x)", Doc: "x in JSON: a number, a string in double quotes, true, false, null, or a nested value as it is",
 		Overloads: overloads(toJSON(column.Bool), toJSON(column.Int), toJSON(column.Float), toJSON(column.String))},
+}
+
+func jsonLength(out *vector.Vec, i int, part string) error {
+	if part[0] != '[' && part[0] != '{' && !jsontext.Valid(part) {
+		return errNull
+	}
+	out.Int[i] = jsontext.Len(part)
+	return nil
 }
 
 // ofJSON returns an overload with the arguments (json, path). f computes a row from the JSON value

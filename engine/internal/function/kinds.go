@@ -2,6 +2,7 @@ package function
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"unsafe"
 
@@ -351,4 +352,10 @@ func kindOfText(s string) column.TextKind {
 		return column.Timestamp
 	}
 	return column.Date
+}
+
+// NamesItsErrors reports whether the errors of f should begin with its name. The others have the
+// name already, or f is one that no statement writes.
+func (f *Func) NamesItsErrors() bool {
+	return !slices.Contains([]string{"operator", "kind", ClassStrict, ClassWide}, f.Class) && !f.IsUser()
 }

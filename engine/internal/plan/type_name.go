@@ -8,13 +8,13 @@ import (
 // TypeName returns the name of the type of e for an error, such as DATE or DECIMAL(10, 2).
 func TypeName(e Expr) string { return reportedType(e).DisplayName() }
 
-// CommonTypeName is TypeName for the type that expressions have together.
-func CommonTypeName(es []Expr) string {
+// TypeNameIn is TypeName for the type that expressions have together, in a vocabulary.
+func TypeNameIn(v sqltype.Vocabulary, es ...Expr) string {
 	if len(es) == 1 {
-		return TypeName(es[0])
+		return reportedType(es[0]).DisplayNameIn(v)
 	}
 	t, _, _ := CommonType(es...)
-	return t.DisplayName()
+	return t.DisplayNameIn(v)
 }
 
 // reportedType returns the type of e for an error. The precision of a constant such as 1.5 is left

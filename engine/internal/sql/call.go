@@ -330,7 +330,7 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 	if x = plan.AsDate(plan.AsInterval(x)); x.Type() != column.String && !plan.IsAlwaysNull(x) {
 		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(args[1]),
 			"a - b of two dates is a number of days; TIMESTAMPDIFF(SECOND, b, a) counts its seconds",
-			"%s needs a date, not %s", strings.ToUpper(b.NameAt(tok)), plan.TypeName(x))
+			"%s needs a date, not %s", strings.ToUpper(b.NameAt(tok)), b.typeNameOf(x))
 	}
 	call := func(name string, args ...plan.Expr) (r plan.Expr) {
 		if err == nil {
@@ -413,7 +413,7 @@ func coalesceForm(b *binder, call *ast.Call, sc *scope) (plan.Expr, error) {
 	t, bad, ok := plan.Unify(xs...)
 	if !ok {
 		return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, start(args[bad]), "CAST one of them",
-			"one argument is %s and another %s", plan.CommonTypeName(xs[:bad]), plan.TypeName(xs[bad]))
+			"one argument is %s and another %s", b.commonTypeName(xs[:bad]), b.typeNameOf(xs[bad]))
 	}
 	plain := true
 	xs = plan.ConvertAll(xs, t)

@@ -65,7 +65,7 @@ func (b *binder) goCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 		what = name.Name
 	}
 	why := strings.TrimSuffix("not a condition; "+b.goCode(e).(Condition).Hint, "; ")
-	return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, e.Lo, "", "%s is %s, %s", what, plan.TypeName(x), why)
+	return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, e.Lo, "", "%s is %s, %s", what, b.typeNameOf(x), why)
 }
 
 // goTable binds a GoTable.

@@ -171,7 +171,7 @@ func (b *binder) asCondition(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 	case x.Type() == column.Bool:
 		return x, nil
 	case x.Type() == column.String:
-		what, hint := "a STRING", "compare it: s <> ''"
+		what, hint := "a "+b.typeNameOf(x), "compare it: s <> ''"
 		if name := plan.TypeName(x); name != "STRING" {
 			what, hint = "a value of type "+name, "compare it, or write x IS NOT NULL"
 		}
@@ -274,7 +274,7 @@ func (b *binder) sign(at int, name string, x plan.Expr) (plan.Expr, error) {
 	if err != nil {
 		e := b.callError(at, err)
 		e.Code = sqlstate.UndefinedFunction
-		e.Msg = fmt.Sprintf("there is no %s%s", b.TextOf(ast.Span{Lo: at, Hi: at}), plan.TypeName(x))
+		e.Msg = fmt.Sprintf("there is no %s%s", b.TextOf(ast.Span{Lo: at, Hi: at}), b.typeNameOf(x))
 		return nil, e
 	}
 	rules := b.Dialect.Rules()
@@ -371,7 +371,7 @@ func (b *binder) unifyCase(c *plan.Case, at func(i int) int) (plan.Expr, error) 
 	t, bad, ok := plan.Unify(results...)
 	if !ok {
 		return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, at(bad), "CAST one of them",
-			"one result is %s and another %s", plan.CommonTypeName(results[:bad]), plan.TypeName(results[bad]))
+			"one result is %s and another %s", b.commonTypeName(results[:bad]), b.typeNameOf(results[bad]))
 	}
 	results = plan.ConvertAll(results, t)
 	for i := range c.Whens {

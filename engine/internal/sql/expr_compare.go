@@ -64,8 +64,26 @@ func (b *binder) compared(e *ast.Compare, sc *scope) (plan.Expr, error) {
 		strings.HasPrefix(c.Value.Str, "[") && !json.Valid([]byte(c.Value.Str)) {
 		b.warn("a list is compared with a string by its JSON text; write a list such as ['a', 'b'], or CAST the string")
 	}
+	if name == "<=>" {
+		b.warnOfDistance(l, r, opAfter(e.Left))
+	}
 	return b.compare(name, l, r, opAfter(e.Left))
 }
+
+// warnOfDistance warns of <=> between lists, which means another thing in DuckDB and pgvector.
+func (b *binder) warnOfDistance(l, r plan.Expr, at int) {
+	hasList := plan.KindOf(l).IsList() || plan.KindOf(r).IsList()
+	if hasList && b.Dialect.Rules().WarnsOfDistance && b.TextOf(ast.Span{Lo: at, Hi: at}) == "<=>" {
+		b.warn("<=> tests whether two lists are equal, as IS NOT DISTINCT FROM does; " +
+			"for their cosine distance, write LIST_COSINE_DISTANCE(a, b)")
+	}
+}
+
+// typeNameOf returns the type of x for an error, by its name in the dialect.
+func (b *binder) typeNameOf(x plan.Expr) string { return plan.TypeNameIn(b.Vocabulary(), x) }
+
+// commonTypeName is typeNameOf for the type that expressions have together.
+func (b *binder) commonTypeName(xs []plan.Expr) string { return plan.TypeNameIn(b.Vocabulary(), xs...) }
 
 func negate(x plan.Expr, not bool, err error) (plan.Expr, error) {
 	if err != nil || !not {
@@ -123,7 +141,7 @@ func (b *binder) compare(name string, l, r plan.Expr, at int) (plan.Expr, error)
 			hint = syntax.OrHint
 		}
 		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, at, hint,
-			"cannot compare %s with %s", plan.TypeName(l), plan.TypeName(r))
+			"cannot compare %s with %s", b.typeNameOf(l), b.typeNameOf(r))
 	}
 	return b.apply(at, name, l, r)
 }
@@ -300,7 +318,7 @@ func (b *binder) match(name string, e *ast.Compare, sc *scope) (plan.Expr, error
 	for i, a := range args {
 		if a.Type() != column.String && !plan.IsAlwaysNull(a) {
 			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(operands[i]), b.asTextHint(a),
-				"%s takes strings, not %s", name, plan.TypeName(a))
+				"%s takes strings, not %s", name, b.typeNameOf(a))
 		}
 	}
 	at := opAfter(e.Left)
@@ -448,7 +466,7 @@ func (b *binder) inList(x plan.Expr, list []plan.Expr, tok func(i int) int, at i
 		}
 		bad = max(1, bad)
 		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, where, compareHintFor(operands...),
-			"cannot compare %s with %s", plan.CommonTypeName(operands[:bad]), plan.TypeName(operands[bad]))
+			"cannot compare %s with %s", b.commonTypeName(operands[:bad]), b.typeNameOf(operands[bad]))
 	}
 	in := &plan.In{X: plan.Convert(x, t)}
 	var ors []plan.Expr

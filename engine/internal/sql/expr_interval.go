@@ -58,7 +58,7 @@ func (b *binder) shiftDate(name string, date ast.Expr, iv *ast.Interval, at int,
 	}
 	if d = plan.AsDate(plan.AsInterval(d)); d.Type() != column.String && !plan.IsAlwaysNull(d) {
 		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(date), "",
-			"INTERVAL needs a date such as '2020-12-31', not %s", plan.TypeName(d))
+			"INTERVAL needs a date such as '2020-12-31', not %s", b.typeNameOf(d))
 	}
 	if b.Dialect.Rules().TimesPassMidnight && plan.IsLength(d) { // such times go on after midnight
 		d = plan.WithKind(d, sqltype.Interval)

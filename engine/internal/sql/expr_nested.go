@@ -51,7 +51,7 @@ func (b *binder) listLiteral(e *ast.List, sc *scope) (plan.Expr, error) {
 	t, bad, ok := plan.Unify(xs...)
 	if !ok {
 		return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, start(e.Items[bad]), "CAST one of them",
-			"one element is %s and another %s", plan.CommonTypeName(xs[:bad]), plan.TypeName(xs[bad]))
+			"one element is %s and another %s", b.commonTypeName(xs[:bad]), b.typeNameOf(xs[bad]))
 	}
 	x, err := plan.ListLiteral(plan.ConvertAll(xs, t))
 	return x, b.at(e.Lo, err)

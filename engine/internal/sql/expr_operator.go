@@ -79,7 +79,7 @@ func (b *binder) binary(e *ast.Binary, sc *scope) (plan.Expr, error) {
 	} else if err != nil {
 		bound := b.callError(opAfter(e.Left), err)
 		bound.Code = sqlstate.UndefinedFunction
-		bound.Msg = "there is no " + plan.TypeName(l) + " " + name + " " + plan.TypeName(r)
+		bound.Msg = "there is no " + b.typeNameOf(l) + " " + name + " " + b.typeNameOf(r)
 		if name == "+" && l.Type() == column.String && r.Type() == column.String {
 			bound.Hint = syntax.JoinHint
 		}

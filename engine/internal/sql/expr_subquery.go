@@ -139,7 +139,7 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 		t, _, ok := plan.Unify(sides...)
 		if !ok {
 			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, at, compareHintFor(sides...),
-				"cannot compare %s with %s", plan.TypeName(xs[0]), r.cols[0].t.DisplayName())
+				"cannot compare %s with %s", b.typeNameOf(xs[0]), r.cols[0].t.DisplayNameIn(b.Vocabulary()))
 		}
 		keys, err := plan.Keys(false, sides...)
 		if err != nil {

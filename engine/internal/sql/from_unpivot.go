@@ -189,7 +189,7 @@ func (b *binder) unifyValues(rows []unpivoted, i int) (scopeCol, error) {
 	if !ok {
 		return scopeCol{}, b.Errorf(rows[bad].tok, "CAST one of them",
 			"the values of UNPIVOT need one type: %s is %s, and those before it are %s",
-			rows[bad].name, plan.TypeName(values[bad]), plan.CommonTypeName(values[:bad]))
+			rows[bad].name, b.typeNameOf(values[bad]), b.commonTypeName(values[:bad]))
 	}
 	for r, row := range rows {
 		row.values[i] = plan.Convert(values[r], t.Storage)

@@ -63,7 +63,7 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		t := common.Storage
 		if !ok {
 			return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, start(list[bad]), "CAST one of them",
-				"column %d of VALUES is %s and %s", i+1, plan.CommonTypeName(all[:bad]), plan.TypeName(all[bad]))
+				"column %d of VALUES is %s and %s", i+1, b.commonTypeName(all[:bad]), b.typeNameOf(all[bad]))
 		}
 		if b.Dialect.Rules().ValuesFromOne {
 			v.Add("column"+strconv.Itoa(i+1), common)

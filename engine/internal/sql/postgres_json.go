@@ -85,7 +85,7 @@ func (b *binder) jsonb(sign string, at int, l, r plan.Expr) (x plan.Expr, err er
 			args[i] = plan.Convert(x, column.String)
 		} else if x.Type() != column.String {
 			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, at, "",
-				"there is no %s %s %s", plan.TypeName(l), sign, plan.TypeName(r))
+				"there is no %s %s %s", b.typeNameOf(l), sign, b.typeNameOf(r))
 		}
 	}
 	return plan.TypedCall(function.OfPostgres(name), result, args...), nil

@@ -189,15 +189,15 @@ func (b *binder) aggArgs(f *aggregate.Func, written []ast.Expr, sc *scope) ([]pl
 		}
 		if _, whole := f.Types[column.Int]; whole && plan.AsNumber(x).Type() == column.Float {
 			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(written[i]), "",
-				"%s takes INTs, not %s", f.Name, plan.TypeName(x))
+				"%s takes INTs, not %s", f.Name, b.typeNameOf(x))
 		}
 		if _, condition := f.Types[column.Bool]; !condition {
-			hint := syntax.AmountHint
+			hint := "if these are numbers, " + syntax.AmountHint
 			if plan.KindOf(x).Of.IsTime() {
 				hint = function.DateAsNumberHint
 			}
 			return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(written[i]), hint,
-				"%s takes numbers, not %s", f.Name, plan.TypeName(x))
+				"%s takes numbers, not %s", f.Name, b.typeNameOf(x))
 		}
 		if args[i], err = b.asCondition(x, written[i]); err != nil {
 			return nil, err

@@ -56,7 +56,8 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 			if types[i], _, ok = plan.Unify(columnOf(l.cols, i), columnOf(r.cols, i)); !ok {
 				return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, start(o.Body), "CAST one of them",
 					"column %d of the %s, %s, is %s in the SELECT before and %s in this one",
-					i+1, o.Op, l.cols[i].name, l.cols[i].t.DisplayName(), r.cols[i].t.DisplayName())
+					i+1, o.Op, l.cols[i].name, l.cols[i].t.DisplayNameIn(b.Vocabulary()),
+					r.cols[i].t.DisplayNameIn(b.Vocabulary()))
 			}
 		}
 	}

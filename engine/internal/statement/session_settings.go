@@ -298,7 +298,7 @@ func (s *Session) assign(r *Result, all []syntax.Assignment) error {
 		switch {
 		case a.Name == "dialect" && s.borrows():
 			return sqlstate.New(sqlstate.FeatureNotSupported, "this client cannot change the dialect: the node's holds")
-		case s.core == nil && (a.Name == "statement_timeout" || strings.Contains(a.Name, "transaction_")):
+		case s.core == nil && needsNode(a.Name):
 			return sqlstate.New(sqlstate.FeatureNotSupported, "this client cannot change "+a.Name+": use a context with a deadline, or the options of BEGIN")
 		case a.Local && !s.Tx.Open():
 			r.Warnings = append(r.Warnings, "SET LOCAL has no effect outside a transaction")
@@ -332,6 +332,11 @@ func (s *Session) assign(r *Result, all []syntax.Assignment) error {
 		}
 	}
 	return nil
+}
+
+// needsNode reports whether a setting has an effect only in a session that a node keeps.
+func needsNode(name string) bool {
+	return name == "statement_timeout" || strings.Contains(name, "transaction_") && name != "transaction_timeout"
 }
 
 // endLocal removes the value that SET LOCAL has given to a setting.

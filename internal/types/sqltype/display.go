@@ -14,6 +14,14 @@ func (t Type) DisplayName() string {
 	return t.Brief()
 }
 
+// DisplayNameIn is DisplayName, but calls a plain number or text as the headers of results do.
+func (t Type) DisplayNameIn(v Vocabulary) string {
+	if name := t.DisplayName(); v == 0 || name != t.Storage.String() {
+		return name
+	}
+	return t.ShownIn(v)
+}
+
 // ShownIn returns the name of the type of a column, as a session with a vocabulary shows it to
 // people. The standard dialect leaves out domains.
 func (t Type) ShownIn(v Vocabulary) string {

@@ -368,8 +368,7 @@ func (n *call) apply(b *vector.Batch) (*vector.Vec, error) {
 		}
 	}
 	if err := n.kernel(n.args, &n.out); err != nil {
-		// The errors of those have their names.
-		if n.f.Class != "operator" && n.f.Class != function.ClassStrict && n.f.Class != function.ClassWide && !n.f.IsUser() {
+		if n.f.NamesItsErrors() {
 			err = fmt.Errorf("%s: %w", n.f.Name, err)
 		}
 		return nil, n.label.Wrap(err)

@@ -59,6 +59,7 @@ type Rules struct {
 	CheckedShifts   bool // a << n fails unless n is from 0 to 62
 	RowsAreValues   bool // rows compare as if NULL equalled NULL and were the largest value
 	LikeHasNoEscape bool // a backslash in the pattern of LIKE is an ordinary character
+	WarnsOfDistance bool // a <=> b of lists warns, because the other database means their distance
 	QuietFloats     bool // 1 / 0 and LN(0) are NULL despite StrictFunctions, and 7.5 // 2 is 3.75
 
 	SimilarHasWildcards bool // SIMILAR TO has the % and _ of LIKE, and a point is itself
@@ -217,6 +218,7 @@ var dialects = [...]Rules{
 
 		IntegerDivision: true,
 		JsonOperators:   true,
+		WarnsOfDistance: true,
 		nullsAreLargest: true,
 
 		SimilarHasWildcards: true,
@@ -298,6 +300,7 @@ func duckDB(name string, nullsFirst bool) Rules {
 		RowsAreValues:   true,
 		LikeHasNoEscape: true,
 		QuietFloats:     true,
+		WarnsOfDistance: true,
 
 		SessionZones:        true,
 		CalendarDifferences: true,

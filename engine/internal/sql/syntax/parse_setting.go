@@ -116,6 +116,7 @@ var Settings = []Setting{
 	{"TimeZone", "UTC", true, timeZone, ""},
 	{"transaction_isolation", "", false, readOnly, ""},
 	{"transaction_read_only", "", false, readOnly, ""},
+	{"transaction_timeout", "0", false, ignored, "0ms|0s|0min"},
 	{"typed", "off", false, onOrOff, ""},
 	{"work_mem", "4MB", false, anyText, ""},
 	{"xmloption", "content", false, anyText, ""},
