@@ -1,6 +1,6 @@
 // Package engine embeds eau2, a columnar SQL engine, in a Go program, without cgo.
 //
-//	eng, err := engine.Open(ctx, engine.Options{}) // in memory, on all cores
+//	eng, err := engine.Open(ctx, engine.Options{Dialect: "duckdb"}) // in memory, on all cores
 //	defer eng.Close()
 //	type total struct {
 //		Product string

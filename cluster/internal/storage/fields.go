@@ -14,7 +14,18 @@ import (
 
 // From TaggedFormat on, a manifest or a record of the log may have a list of fields: their number,
 // and of each its tag, the length of its value, and the value. A tag may come several times.
-// docs/contributing.md says how to add one.
+//
+// A new part of a Schema needs only a row in schemaFields, and step 3. To add another field:
+//
+//  1. Give it the next tag, and add that to isKnown. Make it ignorable if a release may skip it and
+//     lose it without a wrong answer. Otherwise make it required: a release that does not know it
+//     refuses the table or the log as "written by a newer version".
+//  2. Return it from taggedFields of Manifest or Edit, unless it has its default. Read it in
+//     manifestReader.fields or readEditField.
+//  3. A required field also needs a protocol and a feature: refuse the statement unless allConfirm
+//     holds, and then keep older nodes out with requireFeature (cluster/protocol_features_gate.go).
+//  4. Add a seed to FuzzFields, a directory to sqltest/testdata/formats, and a statement to the
+//     test of make upgrade.
 
 // A tag says what a field is. Its meaning never changes, and its number is never used again.
 type tag uint64

@@ -23,4 +23,19 @@
 //
 // The bounds in statistics.go are guaranteed, so results may depend on them. Code that needs the
 // statistics of all chunks of a scan uses the summaries of its table (scan_summary.go).
+//
+// # Adding an operator
+//
+// Follow [Window]:
+//
+//  1. Add a [Node], and a case to [MapExprs]. If it passes on columns of its input, say so in
+//     origin.go and optimize.PushRuntimeFilter. New columns of strings need a case in Kinds.
+//  2. In exec, add a case to query.feed. An operator that buffers rows is a breaker, asks its
+//     Memory first, and checks the context in long loops.
+//  3. In sql, add a node to package ast, and methods to queryParser and binder.
+//  4. The optimizer leaves an unknown operator alone. Cases in push, pruneColumns, useScales and
+//     estimate make it faster, and one in domain.evalPerRow allows it in correlated subqueries.
+//  5. It runs on the coordinator, unless fragment has an encoding for it and a case in place.
+//  6. Add tests to sqltest/testdata/suite, its syntax to sqltest/testdata/grammar for the fuzzer,
+//     and its definition in plain Go to engine/internal/systest/oracles.
 package plan

@@ -6,6 +6,7 @@
 //	make compare SEED=7 QUERY=123
 //	make compare SEED=7 LOAD=123
 //	make compare-waits SEED=7 MIX=12
+//	make compare-queries QUERIES=500 PROGRAM=bin/eau2sh AGAINST=bfda4836
 //	go test ./engine/internal/systest/compare -from /path/to/old/eau2sh -program /path/to/eau2sh
 //
 // # Verdicts
@@ -65,7 +66,9 @@
 //
 // # Two builds
 //
-// make compare also runs TestSuiteOnTwoBuilds of package sqltest, which has the suite's runner.
+// make compare also runs TestSuiteOnTwoBuilds of package sqltest, which has the suite's runner. It
+// has random distributed plans, and this build beside a changed copy of its file, and beside the
+// last release.
 //
 // # Other inputs
 //
