@@ -189,7 +189,8 @@ func TestKeysAfterALineAreHeld(t *testing.T) {
 	for sent, want := range map[string]bool{"ab": false, "a\rb": true, "a\x03b": true, "\x04": true} {
 		var k keys
 		k.write([]byte(sent))
-		if k.read(make([]byte, 64)); k.held != want {
+		k.read(make([]byte, 64))
+		if k.held != want {
 			t.Errorf("%q: held is %v", sent, k.held)
 		}
 	}

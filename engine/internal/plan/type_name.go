@@ -10,6 +10,9 @@ func TypeName(e Expr) string { return reportedType(e).DisplayName() }
 
 // TypeNameIn is TypeName for the type that expressions have together, in a vocabulary.
 func TypeNameIn(v sqltype.Vocabulary, es ...Expr) string {
+	if len(es) == 1 && v != 0 && es[0].Type() == column.Int { // there even a constant has a width
+		return TypeOf(es[0]).DisplayNameIn(v)
+	}
 	if len(es) == 1 {
 		return reportedType(es[0]).DisplayNameIn(v)
 	}
