@@ -29,7 +29,9 @@ COLD = github.com/minio/minio-go/... github.com/modelcontextprotocol/... github.
 	github.com/prometheus/... github.com/miekg/dns/... github.com/spf13/... github.com/tinylib/... \
 	github.com/segmentio/... github.com/chzyer/... github.com/jackc/pgx/v5/pgtype \
 	github.com/apache/arrow-go/v18/arrow/compute/... github.com/apache/arrow-go/v18/parquet/... github.com/apache/thrift/... \
-	github.com/twmb/avro/... github.com/hashicorp/... google.golang.org/protobuf/...
+	github.com/twmb/avro/... github.com/hashicorp/... google.golang.org/protobuf/... \
+	github.com/apache/arrow-go/v18/arrow/flight/... github.com/jedib0t/go-pretty/v6/table \
+	github.com/eau2db/eau2/engine/internal/pg/pgcatalog github.com/eau2db/eau2/cmd/eau2sh/internal/webui
 TAGS = grpcnotrace,arrow_json_stdlib
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -tags=$(TAGS) -gcflags=all=-dwarf=false -ldflags=-w \
 	$(COLD:%='-gcflags=%=-dwarf=false -l') '-toolexec=env GOGC=off GOMEMLIMIT=1GiB'

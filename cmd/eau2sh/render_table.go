@@ -145,7 +145,7 @@ func (g *grid) leftOut() (hidden []string, cut string) {
 func (g *grid) draw(b []byte) []byte {
 	first := g.shown == nil
 	g.shown = g.layout()
-	w := table.NewWriter()
+	var w table.Table // as a table.Writer it would link the renderers of other formats
 	w.SetStyle(g.style)
 	configs := make([]table.ColumnConfig, len(g.shown))
 	for i, c := range g.shown {
