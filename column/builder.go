@@ -29,8 +29,10 @@ type Builder struct {
 	null  []uint64 // bit i is set if row i is NULL; rows beyond its end are not
 	brief bool     // Arrays have only the statistics that their layout needs
 	lends bool     // see Lend
-	lent  []int64  // the memory of narrow numbers or codes that Lend has returned
 	whole *Array   // has all rows; may be nil
+
+	lendsAll bool    // see LendAll
+	lent     []int64 // the memory of narrow numbers or codes that it has returned
 
 	bools  []bool
 	ints   []int64

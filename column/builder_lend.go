@@ -7,17 +7,24 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// Lend is Finish, but plain strings stay in the memory of b, and so do the numbers and codes of a
-// Brief one. Their Array is Reused, and valid until the next row is added.
+// Lend is Finish, but plain strings stay in the memory of b: their Array is Reused, and valid until
+// the next row is added.
 func (b *Builder) Lend() *Array {
 	b.lends = true
 	defer func() { b.lends = false }()
 	return b.Finish()
 }
 
+// LendAll is Lend, also for the numbers and codes of a Builder that is Brief.
+func (b *Builder) LendAll() *Array {
+	b.lendsAll = true
+	defer func() { b.lendsAll = false }()
+	return b.Lend()
+}
+
 // lender returns b if the numbers or codes of the next Array may stay in its memory, and else nil.
 func (b *Builder) lender() *Builder {
-	if b.lends && b.brief {
+	if b.lendsAll && b.brief {
 		return b
 	}
 	return nil

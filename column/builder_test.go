@@ -376,13 +376,13 @@ func TestLentAndExpectedArraysHaveTheValuesOfFinishedOnes(t *testing.T) {
 			addApart(b, want[:first])
 			b.Expect(r.IntN(2 * len(want)))
 			addApart(b, want[first:])
-			a := []func() *Array{b.Finish, b.Lend}[r.IntN(2)]()
+			a := []func() *Array{b.Finish, b.Lend, b.LendAll}[r.IntN(3)]()
 			if a.Layout >= Code8 && a.Layout <= Code32 {
 				a.Dict = dict.Partial()
 			}
 			a = a.Owned()
 			addApart(b, want[first:]) // overwrites what was lent
-			b.Lend()
+			b.LendAll()
 			for i, v := range want {
 				if got := a.Value(i); got != v {
 					t.Fatalf("round %d: row %d is %v, want %v", round, i, got, v)
@@ -409,4 +409,16 @@ func addApart(b *Builder, values []Value) {
 		}
 	}
 	b.ExtendStrings(slices.Grow(text, 256), start, end)
+}
+
+func TestLendLeavesNumbersToTheirArray(t *testing.T) {
+	b := NewBuilder(Int, nil)
+	b.Brief()
+	b.AppendInt(1)
+	a := b.Lend()
+	b.AppendInt(2)
+	b.Lend()
+	if got := a.Value(0); a.Reused || got != IntValue(1) {
+		t.Errorf("got %v, Reused %v", got, a.Reused)
+	}
 }

@@ -71,8 +71,8 @@ func (rd *reader) runWorkers(ctx context.Context, state *runningTotal, chunk int
 			return err
 		})
 	}
-	var all *crew
-	all = newCrew(workers, func(w int) {
+	var all *workerPool
+	all = newWorkerPool(workers, func(w int) {
 		g.Work(gctx, func(ctx context.Context) error {
 			if !start.Wait(ctx, w) {
 				return ctx.Err()

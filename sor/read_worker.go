@@ -173,7 +173,7 @@ func newWorker(rd *reader) *worker {
 }
 
 // run reads parts until there are no more.
-func (w *worker) run(ctx context.Context, source parts, start *task.SlowStart, all *crew) error {
+func (w *worker) run(ctx context.Context, source parts, start *task.SlowStart, all *workerPool) error {
 	defer w.memory.close()
 	for {
 		p, err := source.take(ctx, w.lines)
@@ -306,7 +306,7 @@ func (w *worker) cut(last bool) {
 		}
 		padWithNulls(b, rows)
 		if last && (w.o.streams() && w.o.Use.Borrows || w.o.LendsNested && w.findsShape(i)) {
-			c.Arrays[i] = b.Lend()
+			c.Arrays[i] = b.LendAll()
 		} else {
 			c.Arrays[i] = b.Finish()
 		}

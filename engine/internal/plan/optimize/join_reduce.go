@@ -19,7 +19,8 @@ func ReduceBeforeErrors(n plan.Node, store func(plan.Node) (plan.Node, error)) p
 		return nil
 	}
 	r := &joinReduction{store: store, distrustsChecks: !canRunAgain(n)}
-	if n = r.reduce(n, nil); !r.hasReduced {
+	n = r.reduce(n, nil)
+	if !r.hasReduced {
 		return nil
 	}
 	return withNewChecks(n)
@@ -119,7 +120,8 @@ func (r *joinReduction) reduce(n plan.Node, by []reducer) plan.Node {
 	inputs := slices.Clone(n.Inputs())
 	for i, in := range inputs {
 		below := reducersOfInput(n, i, by)
-		if inputs[i] = r.reduce(in, below); r.canFail(n) {
+		inputs[i] = r.reduce(in, below)
+		if r.canFail(n) {
 			inputs[i] = r.withSemiJoins(inputs[i], below)
 		}
 	}

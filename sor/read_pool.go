@@ -16,8 +16,8 @@ const (
 	workerTime   = 50 * time.Millisecond
 )
 
-// crew starts the workers of a read. Any goroutine may call its methods.
-type crew struct {
+// workerPool starts the workers of a read. Any goroutine may call its methods.
+type workerPool struct {
 	most  int
 	start func(worker int)
 	clock func() time.Duration // the processor time of the process
@@ -27,15 +27,15 @@ type crew struct {
 	started int
 }
 
-func newCrew(most int, start func(worker int)) *crew {
-	return &crew{most: most, start: start, clock: machine.CPUTime, began: machine.CPUTime()}
+func newWorkerPool(most int, start func(worker int)) *workerPool {
+	return &workerPool{most: most, start: start, clock: machine.CPUTime, began: machine.CPUTime()}
 }
 
 // workersFor returns the number of workers that begin with a local text of some bytes.
 func workersFor(bytes int64) int { return int(max(usualWorkers, bytes/workerText)) }
 
 // growTo starts workers until there are n, or the most.
-func (c *crew) growTo(n int) {
+func (c *workerPool) growTo(n int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for ; c.started < min(n, c.most); c.started++ {
@@ -44,7 +44,7 @@ func (c *crew) growTo(n int) {
 }
 
 // grow starts the workers that the time so far pays for.
-func (c *crew) grow() {
+func (c *workerPool) grow() {
 	if c.most > usualWorkers {
 		c.growTo(int((c.clock() - c.began) / workerTime))
 	}
