@@ -76,4 +76,19 @@
 //	backup_       BACKUP and RESTORE FROM
 //	show_         SHOW, DESCRIBE, SUMMARIZE and EXPLAIN
 //	dump_         the statements that make a database again
+//
+// # Adding a statement
+//
+//  1. In sql/syntax/statement.go, add a type with a Properties method. It says whether the
+//     statement writes, returns rows or may be retried. By default a statement needs a write
+//     token, and is never retried.
+//  2. In sql/syntax/parse.go, add a case to parser.statement, and the first word to firstWords.
+//  3. In statement.go, add a case to dispatch. A setting goes into Session.Set and Settings
+//     instead.
+//  4. In rights_authorize.go, add a case with the privileges that it needs. Without one it needs a
+//     superuser, and a test fails.
+//
+// No protocol changes, unless the statement uses the client's files, or is a setting that
+// remote.Client must send along. Session.Fields learns the columns of a read-only statement by
+// running it, so a slow one needs a case there.
 package statement
