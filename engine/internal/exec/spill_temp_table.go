@@ -88,7 +88,9 @@ func (t *Table) Flush() (err error) {
 func (t *Table) column(i int) *column.Array {
 	dict := t.waiting[0].Col(i).Dict
 	if dict != nil && !slices.ContainsFunc(t.waiting, func(b *vector.Batch) bool { return b.Col(i).Dict != dict }) {
-		a, _, _ := vector.Gather(t.waiting, i, column.String, func() error { return nil })
+		codes := []vector.Whole{{Index: i, Type: column.String}}
+		_ = vector.Gather(context.Background(), 1, t.waiting, codes) // fails only with its context
+		a := codes[0].Array
 		a.Stats.Distinct = min(t.rows, int64(dict.Len()))
 		return a
 	}

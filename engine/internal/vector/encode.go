@@ -1,6 +1,10 @@
 package vector
 
-import "github.com/eau2db/eau2/column"
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+)
 
 // Encode returns the values of v in the narrowest layout that holds them, or nil for strings
 // without a dictionary. It may keep the memory of v, and changes the values of rows that are NULL.
@@ -52,27 +56,6 @@ func (v *Vec) Valid() []byte {
 	return valid
 }
 
-// Gather returns column i of some batches, one after the other, in the narrowest layout that holds
-// the values. Strings without a common dictionary are a vector instead. Gather ends with the error
-// of stop if there is one.
-func Gather(bs []*Batch, i int, t column.Type, stop func() error) (*column.Array, *Vec, error) {
-	if a := joinArrays(bs, i, t); a != nil {
-		return a, nil, stop()
-	}
-	vs := make([]*Vec, len(bs))
-	for k, b := range bs {
-		vs[k] = b.Col(i)
-	}
-	v, err := concat(t, vs, stop)
-	if err != nil {
-		return nil, nil, err
-	}
-	if a := v.Encode(); a != nil {
-		return a, nil, nil
-	}
-	return nil, v, nil
-}
-
 // NarrowBytes returns by how much the batches take less than their Bytes, because they have narrow
 // arrays that Gather will not widen.
 func NarrowBytes(bs ...*Batch) (less int64) {
@@ -101,89 +84,6 @@ func likeArrays(bs []*Batch, i int) (first *column.Array, n int) {
 		n += b.Len()
 	}
 	return first, n
-}
-
-// joinArrays is Gather for likeArrays. It returns nil for all others.
-func joinArrays(bs []*Batch, i int, t column.Type) *column.Array {
-	first, n := likeArrays(bs, i)
-	if first == nil {
-		return nil
-	}
-	all := &column.Array{Type: t, Layout: first.Layout, N: n, Dict: first.Dict}
-	all.Stats = column.Stats{Rows: int64(n), Min: column.Null(t), Max: column.Null(t)}
-	switch first.Layout {
-	case column.Int8:
-		all.I8 = joinRanges(bs, i, n, func(a *column.Array) []int8 { return a.I8 })
-	case column.Int16:
-		all.I16 = joinRanges(bs, i, n, func(a *column.Array) []int16 { return a.I16 })
-	case column.Int32:
-		all.I32 = joinRanges(bs, i, n, func(a *column.Array) []int32 { return a.I32 })
-	case column.Int64:
-		all.I64 = joinRanges(bs, i, n, func(a *column.Array) []int64 { return a.I64 })
-	case column.Float64:
-		all.F64 = joinRanges(bs, i, n, func(a *column.Array) []float64 { return a.F64 })
-	case column.Code8:
-		all.C8 = joinRanges(bs, i, n, func(a *column.Array) []uint8 { return a.C8 })
-	case column.Code16:
-		all.C16 = joinRanges(bs, i, n, func(a *column.Array) []uint16 { return a.C16 })
-	case column.Code32:
-		all.C32 = joinRanges(bs, i, n, func(a *column.Array) []uint32 { return a.C32 })
-	}
-	return all
-}
-
-func joinRanges[T any](bs []*Batch, i, n int, values func(*column.Array) []T) []T {
-	all := column.MakeHuge[T](n)[:0]
-	for _, b := range bs {
-		a, lo, _, _ := b.Array(i)
-		all = append(all, values(a)[lo:lo+b.Len()]...)
-	}
-	return all
-}
-
-// concat returns a vector with the rows of all vs, which have the same type, one after the other.
-// The result has a dictionary if all vs have the same. It ends with the error of stop if there is
-// one.
-func concat(t column.Type, vs []*Vec, stop func() error) (*Vec, error) {
-	n := 0
-	var dict *column.Dict
-	for i, v := range vs {
-		n += v.Len()
-		if i == 0 || v.Dict == dict {
-			dict = v.Dict
-		} else {
-			dict = nil
-		}
-	}
-	all := &Vec{}
-	if dict != nil {
-		all.SetDict(dict, n)
-	} else {
-		all.Reset(t, n)
-	}
-	at := 0
-	for _, v := range vs {
-		if err := stop(); err != nil {
-			return nil, err
-		}
-		switch {
-		case dict != nil:
-			copy(all.Code[at:], v.Code)
-		case t == column.Bool:
-			copy(all.Bool[at:], v.Bool)
-		case t == column.Int:
-			copy(all.Int[at:], v.Int)
-		case t == column.Float:
-			copy(all.Float[at:], v.Float)
-		default:
-			copy(all.Str[at:], v.Strings())
-		}
-		if v.Null != nil {
-			copy(all.Nulls()[at:], v.Null)
-		}
-		at += v.Len()
-	}
-	return all, nil
 }
 
 // AppendTo appends the rows lo to hi of v to b.
@@ -235,9 +135,26 @@ func Concat(a, b *Batch) *Batch {
 			cols[i].SetNested(both, 0, both.N, nil)
 			continue
 		}
-		cols[i], _ = concat(a.Col(i).Type, []*Vec{a.Col(i), b.Col(i)}, func() error { return nil })
+		cols[i] = concat(a.Col(i), b.Col(i))
 	}
 	return NewBatch(a.n+b.n, cols)
+}
+
+// concat returns a vector with the rows of a and then those of b. It has a dictionary if both have
+// the same.
+func concat(a, b *Vec) *Vec {
+	if a.Dict == nil || a.Dict != b.Dict {
+		both := Make(a.Type, a.Len()+b.Len())
+		CopyTo(both, 0, a)
+		CopyTo(both, a.Len(), b)
+		return both
+	}
+	both := &Vec{Type: column.String, Dict: a.Dict, Code: slices.Concat(a.Code, b.Code)}
+	if a.Null != nil || b.Null != nil {
+		copy(both.Nulls(), a.Null)
+		copy(both.Null[a.Len():], b.Null)
+	}
+	return both
 }
 
 // Coded returns the strings of v with a dictionary of their own.

@@ -92,33 +92,8 @@ func (b *Batch) DetachUUIDs(i int) *column.Array {
 	return a
 }
 
-// GatherUUIDs is Gather for a column of which the first batch has the bytes of UUIDs. It returns
-// nil for others, and if a later string is not the usual text of one.
-func GatherUUIDs(bs []*Batch, i int) *column.Array {
-	n := 0
-	for k, b := range bs {
-		if _, _, _, ok := b.UUIDs(i); k == 0 && !ok {
-			return nil
-		}
-		n += b.n
-	}
-	if n == 0 {
-		return nil
-	}
-	all, null, at := NewUUIDs(n, nil), make([]bool, n), 0
-	all.Transient = false // the caller accounts for it
-	for _, b := range bs {
-		if !b.copyUUIDs(i, UUIDsOf(all)[at:at+b.n], null[at:at+b.n]) {
-			return nil
-		}
-		at += b.n
-	}
-	setNulls(all, null)
-	return all
-}
-
-// copyUUIDs sets ids and null, which are zero, to column i. It returns false if that has another
-// string.
+// copyUUIDs sets ids and null to column i. It returns false if that has another string. null must
+// be false, and may be nil if there are no NULLs.
 func (b *Batch) copyUUIDs(i int, ids [][kernel.UUIDBytes]byte, null []bool) bool {
 	a, lo, sel, ok := b.UUIDs(i)
 	switch {
@@ -126,7 +101,9 @@ func (b *Batch) copyUUIDs(i int, ids [][kernel.UUIDBytes]byte, null []bool) bool
 		v := b.Col(i)
 		copy(null, v.Null)
 		for row := range ids {
-			if !null[row] && !kernel.ParseUUID(&ids[row], v.Text(row)) {
+			if v.IsNull(row) {
+				clear(ids[row][:])
+			} else if !kernel.ParseUUID(&ids[row], v.Text(row)) {
 				return false
 			}
 		}

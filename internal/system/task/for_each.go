@@ -31,3 +31,12 @@ func ForEach(ctx context.Context, workers, n int, f func(ctx context.Context, wo
 	}
 	return g.Wait()
 }
+
+// ForRanges is ForEach for the ranges from lo up to hi into which n rows are cut. All but the last
+// have step rows, so lo/step numbers them, whatever the number of workers.
+func ForRanges(ctx context.Context, workers, n, step int, f func(worker, lo, hi int)) error {
+	return ForEach(ctx, workers, (n+step-1)/step, func(_ context.Context, worker, i int) error {
+		f(worker, i*step, min((i+1)*step, n))
+		return nil
+	})
+}

@@ -90,14 +90,6 @@ const maxDictRows = 1 << 18
 // maxDictText is the most text of a build column that gets a dictionary.
 const maxDictText = 64 * maxDictRows
 
-// hasUUIDs reports whether the first of some batches has the bytes of UUIDs in a column.
-func hasUUIDs(all []*vector.Batch, col int) (ok bool) {
-	if len(all) > 0 {
-		_, _, _, ok = all[0].UUIDs(col)
-	}
-	return ok
-}
-
 // gather makes one batch of all build rows, of which there are n.
 func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
 	build, _ := Sides(j.node)
@@ -107,28 +99,50 @@ func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
 		isSmall := n > 0 && n <= maxDictRows
 		return isSmall && !j.IsPartition && optimize.Rows(j.node) >= 3*float64(n)
 	})
-	gather := func(ctx context.Context, _, i int) (err error) {
-		if arrays[i] = vector.GatherNested(all, i); arrays[i] != nil {
-			return nil
+	var nested []int
+	var flat []vector.Whole
+	for i := range fields {
+		if n > 0 && all[0].IsNested(i) {
+			nested = append(nested, i)
 		}
-		if fields[i].Type == column.String && hasUUIDs(all, i) && !wantsCodes() {
-			if arrays[i] = vector.GatherUUIDs(all, i); arrays[i] != nil {
-				return nil
-			}
-		}
-		arrays[i], vecs[i], err = vector.Gather(all, i, fields[i].Type, ctx.Err)
-		if vecs[i] != nil && wantsCodes() && vecs[i].TextLen() <= maxDictText {
-			arrays[i], vecs[i] = vecs[i].Coded(), nil // cheaper to pass on, and to group by
-		}
-		return err
 	}
 	workers := 1
 	if n > vector.Size { // else a goroutine takes longer than a column
 		workers = j.threads
 	}
-	if err := task.ForEach(ctx, workers, len(fields), gather); err != nil {
+	err := task.ForEach(ctx, workers, len(nested), func(_ context.Context, _, k int) error {
+		arrays[nested[k]] = vector.GatherNested(all, nested[k])
+		return nil
+	})
+	for i, f := range fields {
+		if arrays[i] == nil {
+			flat = append(flat, vector.Whole{Index: i, Type: f.Type, UUIDs: hasUUIDs(all, i) && !wantsCodes()})
+		}
+	}
+	if err := cmp.Or(err, vector.Gather(ctx, workers, all, flat)); err != nil {
 		return err
 	}
-	j.build = vector.NewRows(n, arrays, vecs)
-	return nil
+	var coded []int
+	for _, c := range flat {
+		arrays[c.Index], vecs[c.Index] = c.Array, c.Vec
+		if c.Vec != nil && wantsCodes() && c.Vec.TextLen() <= maxDictText {
+			coded = append(coded, c.Index) // cheaper to pass on, and to group by
+		}
+	}
+	err = task.ForEach(ctx, workers, len(coded), func(_ context.Context, _, k int) error {
+		arrays[coded[k]], vecs[coded[k]] = vecs[coded[k]].Coded(), nil
+		return nil
+	})
+	if err == nil {
+		j.build = vector.NewRows(n, arrays, vecs)
+	}
+	return err
+}
+
+// hasUUIDs reports whether the first of some batches has the bytes of UUIDs in a column.
+func hasUUIDs(all []*vector.Batch, col int) (ok bool) {
+	if len(all) > 0 {
+		_, _, _, ok = all[0].UUIDs(col)
+	}
+	return ok
 }

@@ -71,7 +71,8 @@ type Piece struct {
 
 // argument is a range of an array from row lo on, a vector, or a constant.
 type argument struct {
-	wholeColumn
+	array    *column.Array
+	vec      *vector.Vec // set if array is nil
 	lo       int
 	constant *plan.Const
 	before   runningTotal // the total of the rows before the piece

@@ -26,17 +26,11 @@ type Window struct {
 	memory  column.Budget
 	taken   atomic.Int64
 
-	kept    [][]*vector.Batch   // each worker's input batches
-	batches []*vector.Batch     // all, in the order of the input
-	first   []int               // the number of the first row of each, and then the number of all rows
-	columns map[int]wholeColumn // the columns that the calls read
-	results []result            // one for each call
-}
-
-// wholeColumn is a column of all rows.
-type wholeColumn struct {
-	array *column.Array
-	vec   *vector.Vec // set if array is nil
+	kept    [][]*vector.Batch // each worker's input batches
+	batches []*vector.Batch   // all, in the order of the input
+	first   []int             // the number of the first row of each, and then the number of all rows
+	columns []vector.Whole    // the columns that the calls read
+	results []result          // one for each call
 }
 
 // result has the values of a call by row, or for a call that picks, the rows to take them from.
@@ -161,19 +155,22 @@ func (w *Window) prepare(ctx context.Context) (err error) {
 		}
 		w.results = append(w.results, r)
 	}
-	w.columns = map[int]wholeColumn{}
 	for _, e := range read {
-		c, ok := e.(*plan.Column)
-		if !ok || w.columns[c.Index] != (wholeColumn{}) {
-			continue
+		if c, ok := e.(*plan.Column); ok && w.column(c.Index) == nil {
+			w.columns = append(w.columns, vector.Whole{Index: c.Index, Type: c.T})
 		}
-		var all wholeColumn
-		if err = w.grow(16 * w.rows()); err == nil {
-			all.array, all.vec, err = vector.Gather(w.batches, c.Index, c.T, ctx.Err)
-		}
-		w.columns[c.Index] = all
-		if err != nil {
-			return err
+	}
+	if err := w.grow(16 * w.rows() * len(w.columns)); err != nil {
+		return err
+	}
+	return vector.Gather(ctx, w.threads, w.batches, w.columns)
+}
+
+// column returns a column of all rows, or nil if no call reads it.
+func (w *Window) column(index int) *vector.Whole {
+	for i := range w.columns {
+		if w.columns[i].Index == index {
+			return &w.columns[i]
 		}
 	}
 	return nil
@@ -183,10 +180,10 @@ func (w *Window) prepare(ctx context.Context) (err error) {
 func (w *Window) load(v *vector.Vec, e plan.Expr, rows []int32) {
 	if c, ok := e.(*plan.Const); ok {
 		v.Fill(c.Value, len(rows))
-	} else if all := w.columns[e.(*plan.Column).Index]; all.array != nil {
-		vector.Load(v, all.array, 0, len(rows), rows)
+	} else if all := w.column(e.(*plan.Column).Index); all.Array != nil {
+		vector.Load(v, all.Array, 0, len(rows), rows)
 	} else {
-		v.Gather(all.vec, rows)
+		v.Gather(all.Vec, rows)
 	}
 }
 
