@@ -1,8 +1,6 @@
 package group
 
 import (
-	"math"
-	"math/rand/v2"
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
@@ -31,55 +29,10 @@ const (
 	sampleFrom   = 128 // number of values from which sampling is worthwhile
 )
 
-// The same for values that stay in their runs.
-const (
-	longSampleSize   = 2048
-	longSampleMargin = 80 // three and a half standard deviations
-	longFrom         = 1 << 16
-)
-
 // selector has the memory for selecting values.
 type selector struct {
 	bufs [2][]float64
 	near []float64
-}
-
-// quantileOfRuns is quantile for n values in runs, at least longFrom. It copies only the values
-// that a sample shows to be near the wanted one. ok is false if the sample was misleading.
-func (s *selector) quantileOfRuns(runs [][]float64, n int, p float64) (x float64, ok bool) {
-	sample, step := make([]float64, 0, 2*longSampleSize), n/longSampleSize
-	random := rand.New(rand.NewPCG(1, 2)) // even steps could match a period of the values
-	at := 0
-	for _, run := range runs {
-		for ; at < len(run); at += 1 + step/2 + random.IntN(step) {
-			sample = append(sample, run[at])
-		}
-		at -= len(run)
-	}
-	slices.Sort(sample)
-	place, _ := rankOf(p, len(sample))
-	from, to := math.Inf(-1), math.Inf(1)
-	if place >= longSampleMargin {
-		from = sample[place-longSampleMargin]
-	}
-	if place+longSampleMargin < len(sample) {
-		to = sample[place+longSampleMargin]
-	}
-	near, below := slices.Grow(s.near[:0], n/8), 0
-	for _, run := range runs {
-		if cap(near)-len(near) < len(run) {
-			near = slices.Grow(near, n-len(near)) // many values are equal
-		}
-		kept, less := kernel.Between(near[len(near):cap(near)], run, from, to)
-		near, below = near[:len(near)+kept], below+less
-	}
-	s.near = near
-	k, f := rankOf(p, n)
-	if k < below || min(k+1, n-1) >= below+len(near) {
-		return 0, false
-	}
-	lo, hi := s.pair(near, k-below)
-	return aggregate.Interpolate(lo, hi, f), true
 }
 
 // pair returns the values that would be at k and k+1 if v were sorted. If k is the last, it returns

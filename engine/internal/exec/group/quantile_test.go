@@ -4,8 +4,6 @@ import (
 	"math/rand"
 	"slices"
 	"testing"
-
-	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 func TestSelectingAgreesWithSorting(t *testing.T) {
@@ -43,8 +41,10 @@ func TestQuantilesOfRunsAreThoseOfSortedValues(t *testing.T) {
 		{"equal", func(int) float64 { return 3 }},
 		{"two", func(i int) float64 { return float64(i % 2) }},
 		{"periodic", func(i int) float64 { return float64(i % 32) }},
+		{"half equal", func(i int) float64 { return float64(i%2) * r.Float64() }},
+		{"half equal at the end", func(i int) float64 { return float64(i%2) * -r.Float64() }},
 	} {
-		v := make([]float64, longFrom+r.Intn(1000))
+		v := make([]float64, (1+r.Intn(4))*longFrom+2*r.Intn(500))
 		for i := range v {
 			v[i] = c.value(i)
 		}
@@ -52,10 +52,11 @@ func TestQuantilesOfRunsAreThoseOfSortedValues(t *testing.T) {
 		runs := slices.Collect(slices.Chunk(v, 1+r.Intn(3000)))
 		var s selector
 		for _, p := range []float64{0, 1e-4, .25, .5, .99, 1} {
-			k, f := rankOf(p, len(v))
-			want := aggregate.Interpolate(sorted[k], sorted[min(k+1, len(v)-1)], f)
-			if got, ok := s.quantileOfRuns(runs, len(v), p); !ok || got != want {
-				t.Errorf("%s, %v: %v, %v, want %v", c.name, p, got, ok, want)
+			k, _ := rankOf(p, len(v))
+			want := [2]float64{sorted[k], sorted[min(k+1, len(v)-1)]}
+			lo, hi, ok, err := s.pairOfRuns(t.Context(), 1+r.Intn(4), valueRuns{runs, len(v)}, k)
+			if got := [2]float64{lo, hi}; !ok || got != want {
+				t.Errorf("%s, %v: %v, %v, %v, want %v", c.name, p, got, ok, err, want)
 			}
 		}
 		if !slices.Equal(v, before) {

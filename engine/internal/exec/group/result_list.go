@@ -2,6 +2,7 @@ package group
 
 import (
 	"cmp"
+	"context"
 	"math"
 	"slices"
 	"unsafe"
@@ -11,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // listResults has the aggregates that are computed from the same list. The list is read once for
@@ -74,7 +76,9 @@ func (s *listResults) compute(r *reader, state []uint64, off []uint32, out []*ve
 		if err != nil {
 			return err
 		}
-		if n >= longFrom && s.fromRuns(r, runs, n, out, i) {
+		if done, err := s.fromRuns(r, valueRuns{runs, n}, out, i); err != nil {
+			return err
+		} else if done {
 			continue
 		}
 		if more := n - cap(r.floats); more > longFrom {
@@ -116,22 +120,62 @@ func (s *listResults) compute(r *reader, state []uint64, off []uint32, out []*ve
 	return nil
 }
 
-// fromRuns sets row i of out without joining the runs of n values. It reports whether it could.
-func (s *listResults) fromRuns(r *reader, runs [][]float64, n int, out []*vector.Vec, i int) bool {
-	ok := !slices.ContainsFunc(s.aggs, func(a *plan.Agg) bool { return a.Func != aggregate.Quantile })
-	for k := 0; ok && k < len(s.aggs); k++ {
-		out[k].Float[i], ok = r.selector.quantileOfRuns(runs, n, s.aggs[k].Param)
+// fromRuns sets row i of out without joining the runs of many values. It reports whether it could.
+func (s *listResults) fromRuns(r *reader, all valueRuns, out []*vector.Vec, i int) (bool, error) {
+	isOther := func(a *plan.Agg) bool { return a.Func != aggregate.Quantile && a.Func != aggregate.QuantileDisc }
+	if all.n < longFrom || slices.ContainsFunc(s.aggs, isOther) {
+		return false, nil
 	}
-	return ok
+	for k, a := range s.aggs {
+		at, fraction := rankOf(a.Param, all.n)
+		if a.Func == aggregate.QuantileDisc {
+			at = aggregate.DiscreteIndex(a.Param, all.n)
+		}
+		lo, hi, ok, err := r.selector.pairOfRuns(r.ctx, len(r.a.readers), all, at)
+		if !ok {
+			return false, err
+		}
+		if out[k].Float[i] = lo; a.Func == aggregate.Quantile {
+			out[k].Float[i] = aggregate.Interpolate(lo, hi, fraction)
+		}
+	}
+	return true, nil
 }
 
 // floatRuns returns the n FLOATs of a list, without copying them. runs is valid until the next
 // call.
 func (r *reader) floatRuns(list []uint64) (runs [][]float64, n int, err error) {
+	if n := int(list[listCount]); n >= 2*longFrom {
+		runs, err = r.longRuns(list)
+		return runs, n, err
+	}
 	runs = r.runs[:0]
 	err = r.entries(list, 1, func(run []uint64) { runs, n = append(runs, floatBits(run)), n+len(run) })
 	r.runs = runs
 	return runs, n, err
+}
+
+// longRuns is floatRuns for a long list. Each block costs a cache miss, so workers share the lists
+// that are linked in it.
+func (r *reader) longRuns(list []uint64) ([][]float64, error) {
+	var heads []uint64
+	for head := list[listHead]; head != 0; {
+		_, first := r.a.list(head)
+		heads, head = append(heads, head), first[0]
+	}
+	runs, workers := make([][][]float64, len(heads)), min(len(r.a.readers), int(list[listCount]/longFrom))
+	err := task.ForEach(r.ctx, workers, len(heads), func(ctx context.Context, _, i int) error {
+		walk := listWalk{a: r.a, entryWords: 1, head: heads[i], count: list[listCount]}
+		var own [][]float64
+		for run := walk.next(math.MaxInt); run != nil; run = walk.next(math.MaxInt) {
+			if own, walk.head = append(own, floatBits(run)), 0; len(own)%1024 == 0 && ctx.Err() != nil {
+				break
+			}
+		}
+		runs[i] = own
+		return ctx.Err()
+	})
+	return slices.Concat(runs...), err
 }
 
 // entries calls f with runs of whole entries of a list, until the context ends.
