@@ -8,7 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/eval"
-	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/exec/radix"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -16,7 +16,7 @@ import (
 
 // sorter is the breaker of a plan.Sort. Workers store their rows batch by batch, with references
 // into the chunks for stored columns (see sortedRows). finish turns the sort keys into normalized
-// keys, words that have the same order (see comparer), and sorts pairs of first word and row
+// keys, words that have the same order (see comparer), and sorts pairs of code and row
 // number. The rows are gathered in their new order only when they are read.
 //
 // If there is a limit (top-k), every worker periodically drops all but the first rows. After that
@@ -33,7 +33,7 @@ type sorter struct {
 	cutoff  atomic.Pointer[mark] // no later row is needed
 	marks   marks
 
-	order   []key.Entry
+	order   []radix.Entry
 	columns []sortedColumn
 }
 
@@ -206,17 +206,17 @@ func (w *sortWorker) trim(stop func() error) error {
 	return nil
 }
 
-// leadingEntries drops most entries whose words are not among the n smallest. Each of n interleaved
+// leadingEntries drops most entries whose orders are not among the n smallest. Each of n interleaved
 // parts has an entry with at most the greatest of their minima.
-func leadingEntries(all []key.Entry, n int) []key.Entry {
+func leadingEntries(all []radix.Entry, n int) []radix.Entry {
 	least := slices.Repeat([]uint64{math.MaxUint64}, n)
 	for part := range slices.Chunk(all, n) {
 		for i, e := range part {
-			least[i] = min(least[i], e.Word)
+			least[i] = min(least[i], e.Order)
 		}
 	}
 	limit := slices.Max(least)
-	return slices.DeleteFunc(all, func(e key.Entry) bool { return e.Word > limit })
+	return slices.DeleteFunc(all, func(e radix.Entry) bool { return e.Order > limit })
 }
 
 // collect returns the rows of all workers in the order of the input.
@@ -247,7 +247,7 @@ func (s *sorter) finish(ctx context.Context) error {
 	if err := rows.useUUIDs(onThreads(ctx, s.threads)); err != nil {
 		return err
 	}
-	c, err := rows.comparer(onThreads(ctx, s.threads))
+	c, err := rows.comparer(onThreads(ctx, s.threads), entryBits)
 	if err != nil {
 		return err
 	}

@@ -2,13 +2,14 @@ package exec
 
 import (
 	"context"
+	"slices"
+	"sync/atomic"
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/exec/key"
-	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/exec/radix"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/types/shapes"
 )
 
@@ -17,14 +18,14 @@ type sortedColumn struct {
 	typ  column.Type
 	dict *column.Dict // dictionary of all parts, nil if they do not share one
 	// fill sets v to the values of the rows in order.
-	fill func(v *vector.Vec, order []key.Entry)
-	null func(row uint32) bool // nil if there are no NULLs
+	fill func(v *vector.Vec, order []radix.Entry)
+	null func(radix.Entry) bool // nil if there are no NULLs
 	// array is nil, or returns the rows in order as an array. The other fields are then unused.
-	array func(order []key.Entry) *column.Array
+	array func(order []radix.Entry) *column.Array
 }
 
 // gatherRows returns a batch of the rows in order.
-func gatherRows(columns []sortedColumn, order []key.Entry) *vector.Batch {
+func gatherRows(columns []sortedColumn, order []radix.Entry) *vector.Batch {
 	vecs := make([]*vector.Vec, len(columns))
 	var arrays []*column.Array
 	for i, c := range columns {
@@ -41,7 +42,7 @@ func gatherRows(columns []sortedColumn, order []key.Entry) *vector.Batch {
 }
 
 // gather returns the values of the rows in order.
-func (s *sortedColumn) gather(order []key.Entry) *vector.Vec {
+func (s *sortedColumn) gather(order []radix.Entry) *vector.Vec {
 	v := &vector.Vec{}
 	if s.dict != nil {
 		v.SetDict(s.dict, len(order))
@@ -52,78 +53,63 @@ func (s *sortedColumn) gather(order []key.Entry) *vector.Vec {
 	if s.null != nil {
 		v.Null = make([]bool, len(order))
 		for i, e := range order {
-			v.Null[i] = s.null(e.Row)
+			v.Null[i] = s.null(e)
 		}
 	}
 	return v
 }
 
-// columns returns all columns, ready for gathering.
+// columns returns all columns, ready for gathering. It ends the use of c for comparisons.
 func (r *sortedRows) columns(ctx context.Context, c *comparer, threads int) ([]sortedColumn, error) {
-	if len(r.parts) == 0 {
+	if r.n == 0 {
 		return nil, nil
 	}
-	cols := make([]sortedColumn, len(r.parts[0].arrays))
+	for k := range c.keys {
+		c.keys[k].words, c.keys[k].vecs = nil, nil
+	}
 	if r.n < morselRows {
 		threads = 1
 	}
-	return cols, task.ForEach(ctx, threads, len(cols), func(_ context.Context, _, i int) error {
-		cols[i] = r.column(c, i)
-		return nil
-	})
+	cols := make([]sortedColumn, len(r.parts[0].arrays))
+	for i := range cols { // one at a time, since some are copied
+		var err error
+		if cols[i], err = r.column(ctx, c, i, threads); err != nil {
+			return nil, err
+		}
+	}
+	return cols, nil
 }
 
-func (r *sortedRows) column(c *comparer, i int) sortedColumn {
+func (r *sortedRows) column(ctx context.Context, c *comparer, i, threads int) (sortedColumn, error) {
+	if s, ok := c.decoder(i); ok {
+		return s, nil
+	}
 	switch {
-	case c.decodes(i):
-		return c.decoder(i)
-	case r.allUUIDs(i):
-		return r.uuids(i)
 	case r.allNested(i):
-		return r.joined(i)
-	case r.sameLayout(i):
-		return r.encoded(i)
-	case r.hasPlainArrays(i):
-		return r.texts(i)
+		return r.joined(i), nil
+	case r.isInTable(i):
+		return r.windows(i).column(), nil
+	case r.hasTexts(i) && !r.allUUIDs(i):
+		return r.texts(i, onThreads(ctx, threads))
 	}
-	return r.loaded(i)
+	w, err := r.whole(ctx, i, threads)
+	if err != nil {
+		return sortedColumn{}, err
+	}
+	return w.column(), nil
 }
 
-// decodes reports whether column i is the first sort key, and the words of this key can be turned
-// back into values.
-func (c *comparer) decodes(i int) bool {
-	if len(c.keys) == 0 || !c.exact[0] || c.packed {
-		return false
-	}
-	k, plain := c.keys[0].Expr.(*plan.Column)
-	return plain && k.Index == i && (k.T == column.Int || k.T == column.Float)
-}
-
-// decoder returns column col, the first sort key, computed from its words.
-func (c *comparer) decoder(col int) sortedColumn {
-	by := c.keys[0]
-	var flip uint64
-	if by.Desc {
-		flip = ^uint64(0)
-	}
-	s := sortedColumn{typ: by.Expr.Type()}
-	s.fill = func(v *vector.Vec, order []key.Entry) {
-		for i, e := range order {
-			v.Int[i] = int64(e.Word ^ flip ^ 1<<63)
+// drop lets column i of the parts be freed.
+func (r *sortedRows) drop(i int) {
+	for k := range r.parts {
+		p := &r.parts[k]
+		if p.arrays[i] = nil; p.vecs != nil {
+			p.vecs[i] = nil
+		}
+		if p.own != nil {
+			p.own[i] = nil
 		}
 	}
-	if s.typ == column.Float {
-		s.fill = func(v *vector.Vec, order []key.Entry) {
-			for i, e := range order {
-				f := key.WordFloat(e.Word ^ flip)
-				if f == 0 { // 0 and -0 have the same word
-					f = c.rows.parts[e.Row/sortStride].float(col, int(e.Row%sortStride))
-				}
-				v.Float[i] = f
-			}
-		}
-	}
-	return s
 }
 
 // float returns value i of the FLOAT column c.
@@ -134,17 +120,31 @@ func (p *sortPart) float(c, i int) float64 {
 	return p.vecs[c].Float[i]
 }
 
-// sameLayout reports whether column i is in arrays in all parts, with the same layout and
-// dictionary.
-func (r *sortedRows) sameLayout(i int) bool {
+// isInTable reports whether all parts have column i as numbers or codes in the arrays of a table,
+// with the same layout and dictionary. A copy would take further memory.
+func (r *sortedRows) isInTable(i int) bool {
 	first := r.parts[0].arrays[i]
-	for _, p := range r.parts {
-		a := p.arrays[i]
-		if a == nil || a.Layout != first.Layout || a.Dict != first.Dict {
+	for k := range r.parts {
+		a := r.parts[k].arrays[i]
+		if a == nil || a.Transient {
+			return false
+		}
+		if a.Layout != first.Layout || a.Dict != first.Dict {
 			return false
 		}
 	}
-	return first.Layout != column.Bits && first.Layout != column.Plain
+	return first.Layout != column.Plain
+}
+
+// hasTexts reports whether column i has strings without a common dictionary.
+func (r *sortedRows) hasTexts(i int) bool {
+	first, _, text := r.parts[0].columnForm(i)
+	for k := 0; text && k < len(r.parts); k++ {
+		if dict, _, _ := r.parts[k].columnForm(i); dict == nil || dict != first {
+			return true
+		}
+	}
+	return false
 }
 
 // allNested reports whether all parts have the children of column i, and these fit in one array.
@@ -167,10 +167,11 @@ func (r *sortedRows) joined(i int) sortedColumn {
 		p.own[i] = nil
 	}
 	all := shapes.Concat(parts)
-	return sortedColumn{typ: column.String, fill: func(v *vector.Vec, order []key.Entry) {
+	return sortedColumn{typ: column.String, fill: func(v *vector.Vec, order []radix.Entry) {
 		rows := make([]int32, len(order))
 		for k, e := range order {
-			rows[k] = first[e.Row/sortStride] + int32(e.Row%sortStride)
+			p, row := placeOf(e)
+			rows[k] = first[p] + int32(row)
 		}
 		if all.Layout.IsNested() {
 			v.SetNested(all.Gather(rows), 0, len(rows), nil) // later passes then read sequentially
@@ -180,154 +181,162 @@ func (r *sortedRows) joined(i int) sortedColumn {
 	}}
 }
 
-// encoded returns column i, gathered from the arrays.
-func (r *sortedRows) encoded(i int) sortedColumn {
-	a := r.parts[0].arrays[i]
-	s := sortedColumn{typ: a.Type, dict: a.Dict}
-	switch a.Layout {
-	case column.Int8:
-		s.fill = intFill(windows(r, i, func(a *column.Array) []int8 { return a.I8 }))
-	case column.Int16:
-		s.fill = intFill(windows(r, i, func(a *column.Array) []int16 { return a.I16 }))
-	case column.Int32:
-		s.fill = intFill(windows(r, i, func(a *column.Array) []int32 { return a.I32 }))
-	case column.Int64:
-		s.fill = intFill(windows(r, i, func(a *column.Array) []int64 { return a.I64 }))
-	case column.Float64:
-		s.fill = floatFill(windows(r, i, func(a *column.Array) []float64 { return a.F64 }))
-	case column.Code8:
-		s.fill = codeFill(windows(r, i, func(a *column.Array) []uint8 { return a.C8 }))
-	case column.Code16:
-		s.fill = codeFill(windows(r, i, func(a *column.Array) []uint16 { return a.C16 }))
-	case column.Code32:
-		s.fill = codeFill(windows(r, i, func(a *column.Array) []uint32 { return a.C32 }))
-	}
-	s.null = r.nullsOfArrays(i)
-	return s
+// arrayWindow is the rows of a part in an array, from lo on.
+type arrayWindow struct {
+	*column.Array
+	lo int
 }
 
-// nullsOfArrays returns sortedColumn.null for a column that all parts have in arrays.
-func (r *sortedRows) nullsOfArrays(i int) func(row uint32) bool {
-	for _, p := range r.parts {
-		if p.arrays[i].Valid != nil {
-			return func(row uint32) bool {
-				p := &r.parts[row/sortStride]
-				return p.arrays[i].IsNull(p.lo + int(row%sortStride))
-			}
-		}
-	}
-	return nil
-}
+// arrayWindows is a column of all parts.
+type arrayWindows []arrayWindow
 
-func windows[T any](r *sortedRows, i int, values func(*column.Array) []T) [][]T {
-	w := make([][]T, len(r.parts))
-	for j, p := range r.parts {
-		w[j] = values(p.arrays[i])[p.lo : p.lo+p.n]
+func (r *sortedRows) windows(i int) arrayWindows {
+	w := make(arrayWindows, len(r.parts))
+	for k := range r.parts {
+		w[k] = arrayWindow{r.parts[k].arrays[i], r.parts[k].lo}
 	}
 	return w
 }
 
-// hasPlainArrays reports whether some part has column i as the plain strings of a chunk, and all
-// have arrays.
-func (r *sortedRows) hasPlainArrays(i int) (plain bool) {
-	for _, p := range r.parts {
-		if p.arrays[i] == nil {
-			return false
+// whole moves column i of all parts into one array. That is narrower than vectors, and lies in huge
+// pages, so that its rows are read faster in any order.
+func (r *sortedRows) whole(ctx context.Context, i, threads int) (arrayWindows, error) {
+	batches := make([]*vector.Batch, len(r.parts))
+	err := onThreads(ctx, threads)(len(r.parts), func(k int) {
+		p, b := &r.parts[k], &vector.Batch{}
+		switch batches[k] = b; {
+		case p.hasUUIDs(i):
+			b.SetWindow(p.own[i:i+1], 0, p.n)
+		case p.arrays[i] != nil:
+			b.SetWindow(p.arrays[i:i+1], p.lo, p.n)
+		default:
+			b.SetCols(p.n, p.vecs[i:i+1])
 		}
-		plain = plain || p.arrays[i].Layout == column.Plain
+	})
+	if err != nil {
+		return nil, err
 	}
-	return plain
+	all := []vector.Whole{{Type: r.parts[0].typeOf(i), UUIDs: true}}
+	if err := vector.Gather(ctx, threads, batches, all); err != nil {
+		return nil, err
+	}
+	r.drop(i)
+	w, lo := make(arrayWindows, len(r.parts)), 0
+	for k := range r.parts {
+		w[k], lo = arrayWindow{all[0].Array, lo}, lo+r.parts[k].n
+	}
+	return w, nil
 }
 
-// texts returns such a column. Vectors of all its strings would keep the garbage collector busy.
-func (r *sortedRows) texts(i int) sortedColumn {
-	arrays, firsts := make([]*column.Array, len(r.parts)), make([]int, len(r.parts))
-	for j, p := range r.parts {
-		arrays[j], firsts[j] = p.arrays[i], p.lo
+// column returns the column of windows whose arrays have the same layout, other than Plain.
+func (w arrayWindows) column() sortedColumn {
+	s := sortedColumn{typ: w[0].Type, dict: w[0].Dict}
+	switch w[0].Layout {
+	case column.Bits:
+		s.fill = func(v *vector.Vec, order []radix.Entry) {
+			for k, e := range order {
+				a, row := w.at(e)
+				v.Bool[k] = a.Bits[row>>3]>>(row&7)&1 != 0
+			}
+		}
+	case column.Int8:
+		s.fill = intFill(windowValues(w, func(a *column.Array) []int8 { return a.I8 }))
+	case column.Int16:
+		s.fill = intFill(windowValues(w, func(a *column.Array) []int16 { return a.I16 }))
+	case column.Int32:
+		s.fill = intFill(windowValues(w, func(a *column.Array) []int32 { return a.I32 }))
+	case column.Int64:
+		s.fill = intFill(windowValues(w, func(a *column.Array) []int64 { return a.I64 }))
+	case column.Float64:
+		s.fill = floatFill(windowValues(w, func(a *column.Array) []float64 { return a.F64 }))
+	case column.Code8:
+		s.fill = codeFill(windowValues(w, func(a *column.Array) []uint8 { return a.C8 }))
+	case column.Code16:
+		s.fill = codeFill(windowValues(w, func(a *column.Array) []uint16 { return a.C16 }))
+	case column.Code32:
+		s.fill = codeFill(windowValues(w, func(a *column.Array) []uint32 { return a.C32 }))
+	case column.UUIDs:
+		s.array = w.uuids
 	}
-	return sortedColumn{typ: column.String, null: r.nullsOfArrays(i), fill: func(v *vector.Vec, order []key.Entry) {
+	if slices.ContainsFunc(w, func(a arrayWindow) bool { return a.Valid != nil }) {
+		s.null = w.isNull
+	}
+	return s
+}
+
+// at returns the array of a row, and its index there.
+func (w arrayWindows) at(e radix.Entry) (*column.Array, int) {
+	p, row := placeOf(e)
+	return w[p].Array, w[p].lo + row
+}
+
+func (w arrayWindows) isNull(e radix.Entry) bool {
+	a, row := w.at(e)
+	return a.IsNull(row)
+}
+
+// texts returns column i, which has strings. Those in arrays stay there, since vectors of them all
+// would keep the garbage collector busy.
+func (r *sortedRows) texts(i int, each forEach) (sortedColumn, error) {
+	w, vecs := r.windows(i), make([]*vector.Vec, len(r.parts))
+	var nulls atomic.Bool
+	err := each(len(r.parts), func(k int) {
+		if w[k].Array == nil {
+			vecs[k] = r.parts[k].column(i)
+		}
+		if vecs[k] != nil && vecs[k].Null != nil || vecs[k] == nil && w[k].Valid != nil {
+			nulls.Store(true)
+		}
+	})
+	s := sortedColumn{typ: column.String, fill: func(v *vector.Vec, order []radix.Entry) {
 		for k, e := range order {
-			a, row := arrays[e.Row/sortStride], firsts[e.Row/sortStride]+int(e.Row%sortStride)
-			if a.Layout == column.Plain {
+			switch a, row := w.at(e); {
+			case a == nil:
+				p, row := placeOf(e)
+				v.Str[k] = stringAt(vecs[p], row)
+			case a.Layout == column.Plain:
 				text := unsafe.String(unsafe.SliceData(a.Data), len(a.Data))
 				v.Str[k] = text[a.Off[row]:a.Off[row+1]]
-			} else if !a.IsNull(row) {
+			case !a.IsNull(row):
 				v.Str[k] = a.Text(row)
 			}
 		}
 	}}
-}
-
-// loaded returns column i, gathered from vectors.
-func (r *sortedRows) loaded(i int) sortedColumn {
-	parts := make([]*vector.Vec, len(r.parts))
-	s := sortedColumn{}
-	null := false
-	for j := range r.parts {
-		v := r.parts[j].column(i)
-		if j == 0 {
-			s.typ, s.dict = v.Type, v.Dict
-		} else if v.Dict != s.dict {
-			s.dict = nil
-		}
-		null = null || v.Null != nil
-		parts[j] = v
-	}
-	switch {
-	case s.dict != nil:
-		s.fill = codeFill(slicesOf(parts, func(v *vector.Vec) []uint32 { return v.Code }))
-	case s.typ == column.Int:
-		s.fill = intFill(slicesOf(parts, func(v *vector.Vec) []int64 { return v.Int }))
-	case s.typ == column.Float:
-		s.fill = floatFill(slicesOf(parts, func(v *vector.Vec) []float64 { return v.Float }))
-	case s.typ == column.Bool:
-		bools := slicesOf(parts, func(v *vector.Vec) []bool { return v.Bool })
-		s.fill = func(v *vector.Vec, order []key.Entry) {
-			for i, e := range order {
-				v.Bool[i] = bools[e.Row/sortStride][e.Row%sortStride]
+	if nulls.Load() {
+		s.null = func(e radix.Entry) bool {
+			if p, row := placeOf(e); vecs[p] != nil {
+				return vecs[p].IsNull(row)
 			}
-		}
-	default:
-		s.fill = func(v *vector.Vec, order []key.Entry) {
-			for i, e := range order {
-				v.Str[i] = stringAt(parts[e.Row/sortStride], int(e.Row%sortStride))
-			}
+			return w.isNull(e)
 		}
 	}
-	if null {
-		s.null = func(row uint32) bool { return parts[row/sortStride].IsNull(int(row % sortStride)) }
-	}
-	return s
+	return s, err
 }
 
-func slicesOf[T any](parts []*vector.Vec, values func(*vector.Vec) []T) [][]T {
-	w := make([][]T, len(parts))
-	for j, v := range parts {
-		w[j] = values(v)
+func windowValues[T any](w arrayWindows, values func(*column.Array) []T) [][]T {
+	parts := make([][]T, len(w))
+	for k, a := range w {
+		parts[k] = values(a.Array)[a.lo:]
 	}
-	return w
+	return parts
 }
 
-func intFill[T int8 | int16 | int32 | int64](parts [][]T) func(*vector.Vec, []key.Entry) {
-	return func(v *vector.Vec, order []key.Entry) {
-		for i, e := range order {
-			v.Int[i] = int64(parts[e.Row/sortStride][e.Row%sortStride])
-		}
-	}
+func intFill[T int8 | int16 | int32 | int64](parts [][]T) func(*vector.Vec, []radix.Entry) {
+	return func(v *vector.Vec, order []radix.Entry) { pickValues(v.Int, parts, order) }
 }
 
-func floatFill(parts [][]float64) func(*vector.Vec, []key.Entry) {
-	return func(v *vector.Vec, order []key.Entry) {
-		for i, e := range order {
-			v.Float[i] = parts[e.Row/sortStride][e.Row%sortStride]
-		}
-	}
+func floatFill(parts [][]float64) func(*vector.Vec, []radix.Entry) {
+	return func(v *vector.Vec, order []radix.Entry) { pickValues(v.Float, parts, order) }
 }
 
-func codeFill[T uint8 | uint16 | uint32](parts [][]T) func(*vector.Vec, []key.Entry) {
-	return func(v *vector.Vec, order []key.Entry) {
-		for i, e := range order {
-			v.Code[i] = uint32(parts[e.Row/sortStride][e.Row%sortStride])
-		}
+func codeFill[T uint8 | uint16 | uint32](parts [][]T) func(*vector.Vec, []radix.Entry) {
+	return func(v *vector.Vec, order []radix.Entry) { pickValues(v.Code, parts, order) }
+}
+
+func pickValues[D, S kernel.Integer | float64](dst []D, parts [][]S, order []radix.Entry) {
+	dst = dst[:len(order)]
+	for i, e := range order {
+		p, row := placeOf(e)
+		dst[i] = D(parts[p][row])
 	}
 }

@@ -7,62 +7,82 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/exec/radix"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
-// comparer compares rows by their keys. Each key of each part is turned into a slice of words. If
-// the words of two rows differ, they give the order. If they are equal and the key is exact, the
-// rows are equal in this key. Otherwise the vectors of the key decide. This is necessary for NULLs,
-// and for strings without a common dictionary.
+// comparer compares rows by their keys. Each key of a row has a word. If the words of two rows
+// differ, they give the order. If they are equal and the key is exact, the rows are equal in this
+// key. Otherwise the vectors of the key decide. This is necessary for NULLs, and for strings without
+// a common dictionary.
+//
+// The entry of a row has the leading keys side by side: see sortCode. Only later keys have their
+// words stored, and those that are costly to compute.
 type comparer struct {
-	rows   *sortedRows
-	keys   []plan.SortKey
-	exact  []bool
-	words  [][][]uint64    // indexed by key and part
-	vecs   [][]*vector.Vec // likewise, for keys that are not exact
-	text   []bool          // the words are the first bytes of strings
-	packed bool            // the first key stands for several: see pack
+	rows *sortedRows
+	keys []comparedKey
+	code sortCode
 }
 
-// comparer returns a comparer for the rows, with the words of all keys.
-func (r *sortedRows) comparer(each forEach) (*comparer, error) {
-	n := len(r.by)
-	c := &comparer{rows: r, keys: r.by, exact: make([]bool, n), text: make([]bool, n), words: make([][][]uint64, n), vecs: make([][]*vector.Vec, n)}
-	for k := range r.by {
-		if err := c.makeWords(k, each); err != nil {
+// comparedKey is a key of a comparer.
+type comparedKey struct {
+	plan.SortKey
+	dict  *column.Dict // its ranks are the words; may be nil
+	exact bool
+	text  bool          // the words are the first bytes of strings
+	words [][]uint64    // by part; may be nil
+	vecs  []*vector.Vec // set with words, unless the key is exact
+}
+
+// comparer returns a comparer for the rows, whose code has at most width bits.
+func (r *sortedRows) comparer(each forEach, width int) (*comparer, error) {
+	c := &comparer{rows: r, keys: make([]comparedKey, len(r.by))}
+	for k, by := range r.by {
+		dict, exact := r.keyForm(k)
+		if dict != nil {
+			dict.Rank()
+		}
+		text := dict == nil && by.Expr.Type() == column.String
+		c.keys[k] = comparedKey{SortKey: by, dict: dict, exact: exact, text: text}
+	}
+	if err := c.chooseCode(each, width); err != nil {
+		return nil, err
+	}
+	for k := c.code.rest.key; k < len(c.keys); k++ {
+		if err := c.storeWords(k, each); err != nil {
 			return nil, err
 		}
 	}
-	return c, c.pack(each)
+	return c, nil
 }
 
-// makeWords computes the words of key k.
-func (c *comparer) makeWords(k int, each forEach) error {
-	dict, exact := c.rows.keyForm(k)
-	c.exact[k] = exact
-	c.words[k] = make([][]uint64, len(c.rows.parts))
-	if !exact {
-		c.vecs[k] = make([]*vector.Vec, len(c.rows.parts))
+// storeWords computes the words of key k for all rows, unless they are there.
+func (c *comparer) storeWords(k int, each forEach) error {
+	by := &c.keys[k]
+	if by.words != nil {
+		return nil
 	}
-	if dict != nil {
-		dict.Rank()
+	by.words = make([][]uint64, len(c.rows.parts))
+	if !by.exact {
+		by.vecs = make([]*vector.Vec, len(c.rows.parts))
 	}
-	c.text[k] = dict == nil && c.keys[k].Expr.Type() == column.String
 	return each(len(c.rows.parts), func(p int) {
 		v := c.rows.key(p, k)
-		if !exact {
-			c.vecs[k][p] = v
+		if !by.exact {
+			by.vecs[p] = v
 		}
-		words := key.OrderedWords(make([]uint64, v.Len()), v, dict)
-		if c.keys[k].Desc {
-			for i, w := range words {
-				words[i] = ^w
-			}
-		}
-		c.words[k][p] = words
+		by.words[p] = key.OrderedWords(make([]uint64, v.Len()), v, by.dict)
 	})
+}
+
+// flip returns the bits that are inverted in the words of k, for the order of its rows.
+func (k *comparedKey) flip() uint64 {
+	if k.Desc {
+		return ^uint64(0)
+	}
+	return 0
 }
 
 // keyForm returns the form of key k in all parts. exact is true if its words are enough to compare.
@@ -87,17 +107,18 @@ func (r *sortedRows) keyForm(k int) (dict *column.Dict, exact bool) {
 
 // form returns the form of key k in a part, without loading it.
 func (p *sortPart) form(e plan.Expr, k int) (dict *column.Dict, null, text bool) {
-	v := p.keys[k]
-	if v == nil {
-		i := e.(*plan.Column).Index
-		if a := p.arrays[i]; a != nil {
-			return a.Dict, a.Valid != nil, a.Type == column.String
-		}
-		if p.hasUUIDs(i) {
-			return nil, p.own[i].Valid != nil, true
-		}
-		v = p.vecs[i]
+	if v := p.keys[k]; v != nil {
+		return v.Dict, v.Null != nil, v.Type == column.String
 	}
+	return p.columnForm(e.(*plan.Column).Index)
+}
+
+// columnForm is form for column i.
+func (p *sortPart) columnForm(i int) (dict *column.Dict, null, text bool) {
+	if a := p.array(i); a != nil {
+		return a.Dict, a.Valid != nil, a.Type == column.String
+	}
+	v := p.vecs[i]
 	return v.Dict, v.Null != nil, v.Type == column.String
 }
 
@@ -107,9 +128,11 @@ type forEach func(n int, f func(i int)) error
 // onThreads returns a forEach with several goroutines.
 func onThreads(ctx context.Context, threads int) forEach {
 	return func(n int, f func(int)) error {
-		return task.ForEach(ctx, min(threads, n/2), n, func(_ context.Context, _, i int) error {
-			f(i)
-			return nil
+		const step = 4 // batches that are worth a goroutine
+		return task.ForRanges(ctx, threads, n, step, func(_, lo, hi int) {
+			for i := lo; i < hi; i++ {
+				f(i)
+			}
 		})
 	}
 }
@@ -127,48 +150,23 @@ func serially(stop func() error) forEach {
 	}
 }
 
-// entries returns all rows in the order of their numbers.
-func (c *comparer) entries(each forEach) ([]key.Entry, error) {
-	starts := make([]int, len(c.rows.parts))
-	for p := 1; p < len(starts); p++ {
-		starts[p] = starts[p-1] + c.rows.parts[p-1].n
-	}
-	out := make([]key.Entry, c.rows.n)
-	return out, each(len(starts), func(p int) {
-		out := out[starts[p]:][:c.rows.parts[p].n]
-		for i := range out {
-			out[i].Row = uint32(p*sortStride + i)
+// compare compares two rows that are equal before a place, and then their numbers.
+func (c *comparer) compare(a, b radix.Entry, at wordPlace) int {
+	ap, ai := placeOf(a)
+	bp, bi := placeOf(b)
+	for k := at.key; k < len(c.keys); k++ {
+		by := &c.keys[k]
+		d := cmp.Compare(by.words[ap][ai], by.words[bp][bi])
+		if d == 0 && !by.exact {
+			d = compareRows(by.vecs[ap], ai, by.vecs[bp], bi)
 		}
-		if len(c.words) > 0 {
-			for i, w := range c.words[0][p] {
-				out[i].Word = w
-			}
-		}
-	})
-}
-
-// compare compares two rows by all keys, and then by their numbers.
-func (c *comparer) compare(a, b key.Entry) int {
-	if d := cmp.Compare(a.Word, b.Word); d != 0 {
-		return d
-	}
-	ab, ai := a.Row/sortStride, int(a.Row%sortStride)
-	bb, bi := b.Row/sortStride, int(b.Row%sortStride)
-	for k, words := range c.words {
-		if d := cmp.Compare(words[ab][ai], words[bb][bi]); d != 0 {
-			return d
-		}
-		if c.exact[k] {
-			continue
-		}
-		if d := compareRows(c.vecs[k][ab], ai, c.vecs[k][bb], bi); d != 0 {
-			if c.keys[k].Desc {
-				return -d
-			}
+		if d != 0 && by.Desc {
+			return -d
+		} else if d != 0 {
 			return d
 		}
 	}
-	return cmp.Compare(a.Row, b.Row)
+	return cmp.Compare(uint32(a.Row), uint32(b.Row))
 }
 
 // compareRows compares two values that have the same word.

@@ -2,9 +2,10 @@ package exec
 
 import (
 	"slices"
+	"unsafe"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/exec/radix"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -15,6 +16,11 @@ const sortStride = vector.Size
 
 // maxParts is the largest number of batches for which row numbers suffice.
 const maxParts = 1 << 32 / sortStride
+
+// placeOf returns the part of a row, and its index there.
+func placeOf(e radix.Entry) (part, i int) {
+	return int(uint32(e.Row) / sortStride), int(uint32(e.Row) % sortStride)
+}
 
 // sortedRows has the rows to sort, batch by batch. Row i of part p has the number p*sortStride+i.
 type sortedRows struct {
@@ -43,6 +49,16 @@ func (r *sortedRows) add(b *vector.Batch, keys []*vector.Vec) (bytes int64) {
 		a, lo, sel, stored := b.Array(i)
 		if stored && sel == nil && !a.Reused {
 			p.arrays[i], p.lo, bytes = a, lo, bytes+vector.KeptBytes(a, p.n)
+		}
+	}
+	narrows := r.keepsForms && p.lo == 0 && p.n >= sortStride/8 // all windows begin at the same row
+	for i := range p.arrays {
+		if p.arrays[i] == nil && narrows {
+			if p.arrays[i] = narrowCopy(b, i); p.arrays[i] != nil {
+				bytes += p.arrays[i].Size() + arrayBytes
+			}
+		}
+		if p.arrays[i] != nil {
 			continue
 		}
 		if a := r.ownArray(b, i); a != nil {
@@ -57,7 +73,7 @@ func (r *sortedRows) add(b *vector.Batch, keys []*vector.Vec) (bytes int64) {
 		}
 		p.vecs[i] = b.Take(i)
 		bytes += vector.VecBytes + 12*int64(p.n)
-		if !stored || a.Transient { // the strings of a stored column belong to the chunk
+		if a, _, _, stored := b.Array(i); !stored || a.Transient { // the strings of a stored column belong to the chunk
 			bytes += p.vecs[i].TextLen()
 		}
 	}
@@ -69,6 +85,28 @@ func (r *sortedRows) add(b *vector.Batch, keys []*vector.Vec) (bytes int64) {
 	r.parts = append(r.parts, p)
 	r.n += p.n
 	return bytes + 16*int64(p.n)
+}
+
+// arrayBytes is the memory of an array without its values.
+const arrayBytes = int64(unsafe.Sizeof(column.Array{}))
+
+// narrowCopy returns a copy of column i of b if that is an array of numbers or codes, which a vector
+// would widen, and else nil.
+func narrowCopy(b *vector.Batch, i int) *column.Array {
+	a, lo, sel, ok := b.Array(i)
+	if !ok || a.Valid != nil {
+		return nil
+	}
+	if a.Layout == column.Plain || a.Layout == column.Bits {
+		return nil
+	}
+	if sel != nil {
+		a = a.Slice(lo, a.N-lo).Gather(sel)
+	} else {
+		a = a.Slice(lo, b.Len()).Owned()
+	}
+	a.Transient = true
+	return a
 }
 
 // ownArray returns column i of b as a nested array or as UUIDs, or nil if the sort keeps its texts.
@@ -107,6 +145,21 @@ func (r *sortedRows) bytes() int64 {
 		}
 	}
 	return n
+}
+
+// array returns the array that has column c of a part, or nil if that is a vector.
+func (p *sortPart) array(c int) *column.Array {
+	if p.own != nil && p.own[c] != nil {
+		return p.own[c]
+	}
+	return p.arrays[c]
+}
+
+func (p *sortPart) typeOf(c int) column.Type {
+	if a := p.array(c); a != nil {
+		return a.Type
+	}
+	return p.vecs[c].Type
 }
 
 // column returns column c of a part.
@@ -149,10 +202,10 @@ func (r *sortedRows) number() error {
 }
 
 // pick returns only the rows in order. They stay in their parts, and in their old order.
-func (r *sortedRows) pick(order []key.Entry) sortedRows {
+func (r *sortedRows) pick(order []radix.Entry) sortedRows {
 	rows := make([]uint32, len(order))
 	for i, e := range order {
-		rows[i] = e.Row
+		rows[i] = uint32(e.Row)
 	}
 	slices.Sort(rows)
 	out := sortedRows{by: r.by, n: len(rows)}

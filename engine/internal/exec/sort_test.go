@@ -3,13 +3,13 @@ package exec
 import (
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/tools/testsize"
@@ -52,23 +52,28 @@ func sortedBy(t *memTable, by ...int) *plan.Sort {
 	return n
 }
 
+func stablySorted(rows [][]column.Value, keys []plan.SortKey) [][]column.Value {
+	sorted := slices.Clone(rows)
+	slices.SortStableFunc(sorted, func(a, b []column.Value) int {
+		for _, k := range keys {
+			i := k.Expr.(*plan.Column).Index
+			if d := a[i].Compare(b[i]); d != 0 && k.Desc {
+				return -d
+			} else if d != 0 {
+				return d
+			}
+		}
+		return 0
+	})
+	return sorted
+}
+
 func TestSortOfRowsThatAreHardToSpread(t *testing.T) {
 	table := sortTable(testsize.Of(3_000, 24_000, 60_000))
 	rows := collect(t, scanAll(table), 1)
 	for _, by := range [][]int{{0, 1}, {-1, -2}, {2}, {-3, 4}, {3}, {-4}, {4}, {-5, 1}, {5, 4}, {-6}, {6}, {6, 0, 4, -4}} {
 		n := sortedBy(table, by...)
-		want := slices.Clone(rows)
-		slices.SortStableFunc(want, func(a, b []column.Value) int {
-			for _, k := range n.Keys {
-				i := k.Expr.(*plan.Column).Index
-				if d := a[i].Compare(b[i]); d != 0 && k.Desc {
-					return -d
-				} else if d != 0 {
-					return d
-				}
-			}
-			return 0
-		})
+		want := stablySorted(rows, n.Keys)
 		for _, threads := range []int{1, 3} {
 			checkRows(t, collect(t, n, threads), want)
 		}
@@ -77,6 +82,47 @@ func TestSortOfRowsThatAreHardToSpread(t *testing.T) {
 		n.Limit = minMarkedTop
 		checkRows(t, collect(t, n, 8), want[10:10+n.Limit])
 	}
+}
+
+// TestSortOfKeysOfAnyWidths has keys that end anywhere in a code, or behind it.
+func TestSortOfKeysOfAnyWidths(t *testing.T) {
+	for seed := range uint64(testsize.Of(40, 200, 1000)) {
+		r := rand.New(rand.NewPCG(seed, 13))
+		rows := make([][]column.Value, 1+r.IntN(3000))
+		if seed%20 == 0 { // so that several workers share equal codes
+			rows = make([][]column.Value, 40_000)
+		}
+		var fields []column.Field
+		for c := range 5 {
+			values := someValues(r)
+			fields = append(fields, column.Field{Name: fmt.Sprint("c", c), Type: values[0].Type})
+			for i := range rows {
+				rows[i] = append(rows[i], values[r.IntN(1+r.IntN(len(values)))])
+			}
+		}
+		table, by := newTable(fields, rows, 500+r.IntN(5000)), r.Perm(5)[:1+r.IntN(5)]
+		for k := range by {
+			by[k] ^= -r.IntN(2)
+		}
+		n := sortedBy(table, by...)
+		checkRows(t, collect(t, n, 1+r.IntN(4)), stablySorted(collect(t, scanAll(table), 1), n.Keys))
+	}
+}
+
+// someValues returns a few values of one type, whose words have a random width.
+func someValues(r *rand.Rand) (values []column.Value) {
+	kind, unused := r.IntN(6), max(r.IntN(80)-16, 0)
+	for range 1 + r.IntN(20) {
+		x := int64(r.Uint64()) >> unused
+		values = append(values, []column.Value{
+			column.IntValue(x), column.IntValue(x >> 40), column.IntValue(x>>63 ^ math.MaxInt64),
+			column.FloatValue(float64(x >> 58)), column.BoolValue(x > 0), column.StringValue(fmt.Sprint(x)),
+		}[kind])
+	}
+	if r.IntN(2) == 0 {
+		values[0] = column.Null(values[0].Type)
+	}
+	return values
 }
 
 // TestASortIsLeftSoon checks that a sort looks at its context so often that no goroutine works on
@@ -99,16 +145,16 @@ func TestASortIsLeftSoon(t *testing.T) {
 		}
 		looks := 0
 		run := func(stop func() error) error {
-			c, err := rows.comparer(serially(stop))
+			c, err := rows.comparer(serially(stop), orderBits)
 			if err != nil {
 				return err
 			}
-			order, err := c.entries(serially(stop))
+			order, err := c.entries(stop)
 			if err != nil {
 				return err
 			}
 			looks = 0
-			return c.sort(order, make([]key.Entry, len(order)), wordPlace{}, stop)
+			return c.sort(order, stop)
 		}
 		if err := run(func() error { looks++; return nil }); err != nil || looks < 2 {
 			t.Errorf("by %v: %v after %d looks", by, err, looks)

@@ -1,9 +1,14 @@
 package exec
 
 import (
+	"context"
+	"math"
 	"slices"
+	"sync"
 
 	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/exec/radix"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // wordPlace says by which words the rows are compared. If from is 0, these are the words of key
@@ -11,33 +16,89 @@ import (
 // bytes from byte from on (see tailWord).
 type wordPlace struct{ key, from int }
 
-// sort sorts rows by their words, which are those of place at, and then by all places after it. tmp
-// must be as long as rows. The sort ends when stop returns an error.
-func (c *comparer) sort(rows, tmp []key.Entry, at wordPlace, stop func() error) error {
-	if len(rows) < 4 {
-		slices.SortFunc(rows, c.compare)
+// tieRows is the number of rows with equal codes that a worker gives their next words at a time.
+const tieRows = 1 << 14
+
+// sortParallel returns all rows of c, sorted, with their codes.
+func sortParallel(ctx context.Context, threads int, c *comparer) ([]radix.Entry, error) {
+	var recoded recodedRows
+	p := radix.Parallel{Threads: threads}
+	if c.code.rest.key < len(c.keys) {
+		p.Ties = &sortTies{c, wordPlace{key: -1}, &recoded}
+	}
+	order, err := p.Sort(ctx, c.source())
+	if err != nil {
+		return nil, err
+	}
+	return order, task.ForEach(ctx, threads, len(recoded.runs), func(_ context.Context, _, i int) error {
+		setCodes(recoded.runs[i], recoded.codes[i])
 		return nil
+	})
+}
+
+// sortTies is the radix.Ties of rows that have the words of a place, or their codes if its key is -1.
+type sortTies struct {
+	*comparer
+	at      wordPlace
+	recoded *recodedRows
+}
+
+// recodedRows has runs of rows whose equal codes have been replaced by later words.
+type recodedRows struct {
+	mu    sync.Mutex
+	runs  [][]radix.Entry
+	codes []radix.Entry // the code of each run
+}
+
+func (t *sortTies) Break(s *radix.Sorter, rows []radix.Entry, stop func() error) error {
+	return t.breakTies(s, rows, t.at, stop)
+}
+
+func (t *sortTies) Next(ctx context.Context, threads int, rows []radix.Entry) (radix.Ties, error) {
+	next := t.after(t.at, rows[0].Order)
+	if next.key == len(t.keys) {
+		return nil, nil
 	}
-	many := len(rows) >= 64
-	if many {
-		if err := stop(); err != nil {
-			return err
+	if t.at.key < 0 {
+		t.recoded.mu.Lock()
+		for run := range slices.Chunk(rows, 8*tieRows) {
+			t.recoded.runs, t.recoded.codes = append(t.recoded.runs, run), append(t.recoded.codes, run[0])
 		}
+		t.recoded.mu.Unlock()
 	}
-	key.RadixSort(rows, tmp)
-	if at.key == len(c.keys)-1 && c.exact[at.key] {
-		if many {
-			return stop()
-		}
+	common := slices.Repeat([]int{math.MaxInt}, threads)
+	err := task.ForRanges(ctx, threads, len(rows), tieRows, func(worker, lo, hi int) {
+		common[worker] = min(common[worker], t.common(next, rows[0], rows[lo:hi]))
+	})
+	if err != nil {
+		return nil, err
+	}
+	next.from = slices.Min(common)
+	err = task.ForRanges(ctx, threads, len(rows), tieRows, func(_, lo, hi int) { t.fill(rows[lo:hi], next) })
+	return &sortTies{t.comparer, next, t.recoded}, err
+}
+
+// sort sorts rows that have their codes, on one thread. It ends when stop returns an error.
+func (c *comparer) sort(rows []radix.Entry, stop func() error) error {
+	var s radix.Sorter
+	if err := s.SortCodes(rows, stop); err != nil || c.code.rest.key == len(c.keys) {
+		return err
+	}
+	return c.breakTies(&s, rows, wordPlace{key: -1}, stop)
+}
+
+// breakTies sorts rows that are sorted by their words of a place by all places after it.
+func (c *comparer) breakTies(s *radix.Sorter, rows []radix.Entry, at wordPlace, stop func() error) error {
+	if at.key == len(c.keys)-1 && c.keys[at.key].exact {
 		return nil
 	}
 	for i := 0; i < len(rows); {
 		j := i + 1
-		for j < len(rows) && rows[j].Word == rows[i].Word {
+		for j < len(rows) && rows[j].Order == rows[i].Order && rows[j].Partition == rows[i].Partition {
 			j++
 		}
 		if j-i > 1 {
-			if err := c.sortEqual(rows[i:j], tmp[i:j], at, stop); err != nil {
+			if err := c.sortEqual(s, rows[i:j], at, stop); err != nil {
 				return err
 			}
 		}
@@ -48,79 +109,90 @@ func (c *comparer) sort(rows, tmp []key.Entry, at wordPlace, stop func() error) 
 
 // sortEqual sorts rows that have the same word at a place. Afterwards the rows have this word
 // again.
-func (c *comparer) sortEqual(rows, tmp []key.Entry, at wordPlace, stop func() error) error {
-	word := rows[0].Word
-	next, more := c.after(at, word)
-	if !more {
+func (c *comparer) sortEqual(s *radix.Sorter, rows []radix.Entry, at wordPlace, stop func() error) error {
+	first := rows[0]
+	next := c.after(at, first.Order)
+	if next.key == len(c.keys) {
 		return nil
 	}
-	next.from = c.common(next, rows[0], rows)
-	c.fill(rows, next)
-	err := c.sort(rows, tmp, next, stop)
-	for i := range rows {
-		rows[i].Word = word
+	if len(rows) < 4 {
+		for i := 1; i < len(rows); i++ {
+			for k := i; k > 0 && c.compare(rows[k], rows[k-1], next) < 0; k-- {
+				rows[k], rows[k-1] = rows[k-1], rows[k]
+			}
+		}
+		return nil
 	}
+	next.from = c.common(next, first, rows)
+	c.fill(rows, next)
+	err := s.SortCodes(rows, stop)
+	if err == nil {
+		err = c.breakTies(s, rows, next, stop)
+	}
+	setCodes(rows, first)
 	return err
 }
 
-// after returns the next place at which rows can differ if they have the same word at a place. more
-// is false after the last key.
-func (c *comparer) after(at wordPlace, word uint64) (next wordPlace, more bool) {
-	if !c.exact[at.key] && (at.from == 0 || c.text[at.key] && c.continues(at.key, word)) {
-		return wordPlace{at.key, at.from + 1}, true
+func setCodes(rows []radix.Entry, code radix.Entry) {
+	for i := range rows {
+		rows[i].Order, rows[i].Partition = code.Order, code.Partition
 	}
-	return wordPlace{key: at.key + 1}, at.key+1 < len(c.keys)
 }
 
-// fill gives the rows their words of a place.
-func (c *comparer) fill(rows []key.Entry, at wordPlace) {
-	words := c.words[at.key]
+// after returns the next place at which rows can differ if they have the same word at a place. That
+// may be behind the last key.
+func (c *comparer) after(at wordPlace, word uint64) wordPlace {
+	if at.key < 0 {
+		return c.code.rest
+	}
+	if by := &c.keys[at.key]; !by.exact && (at.from == 0 || by.text && continues(word^by.flip())) {
+		return wordPlace{at.key, at.from + 1}
+	}
+	return wordPlace{key: at.key + 1}
+}
+
+// fill gives rows with equal codes their words of a place.
+func (c *comparer) fill(rows []radix.Entry, at wordPlace) {
+	by := &c.keys[at.key]
+	flip := by.flip()
 	if at.from == 0 {
 		for i, e := range rows {
-			rows[i].Word = words[e.Row/sortStride][e.Row%sortStride]
+			p, row := placeOf(e)
+			rows[i].Order = by.words[p][row] ^ flip
 		}
 		return
 	}
 	for i, e := range rows {
-		rows[i].Word = c.tailWord(at, e.Row)
+		rows[i].Order = by.tailWord(at.from, e) ^ flip
 	}
 }
 
 // tailWord returns a word that orders rows whose key is equal up to byte from. It has the next
 // seven bytes. Its last byte says whether there are more, or how many there were. It is 0 for NULL.
-func (c *comparer) tailWord(at wordPlace, row uint32) uint64 {
-	v, i := c.vecs[at.key][row/sortStride], int(row%sortStride)
-	w := uint64(0)
+func (k *comparedKey) tailWord(from int, e radix.Entry) uint64 {
+	p, i := placeOf(e)
 	switch {
-	case v.IsNull(i):
-	case !c.text[at.key]:
-		w = 1
-	default:
-		s := stringAt(v, i)
-		w = key.PrefixWord(s[min(at.from, len(s)):])&^0xff | uint64(max(0, min(len(s)-at.from, 8)+8)+1)
+	case k.vecs[p].IsNull(i):
+		return 0
+	case !k.text:
+		return 1
 	}
-	if c.keys[at.key].Desc {
-		return ^w
-	}
-	return w
+	s := stringAt(k.vecs[p], i)
+	return key.PrefixWord(s[min(from, len(s)):])&^0xff | uint64(max(0, min(len(s)-from, 8)+8)+1)
 }
 
 // continues reports whether the string has more bytes than those in word, a result of tailWord.
-func (c *comparer) continues(key int, word uint64) bool {
-	if c.keys[key].Desc {
-		word = ^word
-	}
-	return word&0xff == 17
-}
+func continues(word uint64) bool { return word&0xff == 17 }
 
 // common returns the number of bytes at the start of a key that all rows share with first, but at
 // least at.from.
-func (c *comparer) common(at wordPlace, first key.Entry, rows []key.Entry) int {
-	if at.from == 0 || !c.text[at.key] {
+func (c *comparer) common(at wordPlace, first radix.Entry, rows []radix.Entry) int {
+	if at.from == 0 || !c.keys[at.key].text {
 		return at.from
 	}
-	text := func(e key.Entry) string {
-		v, i := c.vecs[at.key][e.Row/sortStride], int(e.Row%sortStride)
+	text := func(e radix.Entry) string {
+		p, i := placeOf(e)
+		v := c.keys[at.key].vecs[p]
 		if v.IsNull(i) {
 			return ""
 		}

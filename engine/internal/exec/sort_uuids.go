@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/exec/radix"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -90,25 +90,20 @@ func uuidKeys(a *column.Array) []*vector.Vec {
 	return []*vector.Vec{high, low}
 }
 
-// uuids returns a column for which allUUIDs holds.
-func (r *sortedRows) uuids(i int) sortedColumn {
-	parts, hasNulls := make([][][kernel.UUIDBytes]byte, len(r.parts)), false
-	for j, p := range r.parts {
-		parts[j], hasNulls = vector.UUIDsOf(p.own[i]), hasNulls || p.own[i].Valid != nil
+// uuids returns the rows in order, of windows of one array of UUIDs.
+func (w arrayWindows) uuids(order []radix.Entry) *column.Array {
+	var null []bool
+	if w[0].Valid != nil {
+		null = make([]bool, len(order))
 	}
-	return sortedColumn{array: func(order []key.Entry) *column.Array {
-		var null []bool
-		if hasNulls {
-			null = make([]bool, len(order))
-		}
-		for k, e := range order[:len(null)] {
-			null[k] = r.parts[e.Row/sortStride].own[i].IsNull(int(e.Row % sortStride))
-		}
-		a := vector.NewUUIDs(len(order), null)
-		ids := vector.UUIDsOf(a)
-		for k, e := range order {
-			ids[k] = parts[e.Row/sortStride][e.Row%sortStride]
-		}
-		return a
-	}}
+	for k, e := range order[:len(null)] {
+		null[k] = w.isNull(e)
+	}
+	a := vector.NewUUIDs(len(order), null)
+	ids, all := vector.UUIDsOf(a), vector.UUIDsOf(w[0].Array)
+	for k, e := range order {
+		_, row := w.at(e)
+		ids[k] = all[row]
+	}
+	return a
 }

@@ -341,7 +341,7 @@ func (t *top) finish(ctx context.Context) error {
 		return err
 	}
 	defer t.mem.Shrink(n)
-	c, err := rows.comparer(onThreads(ctx, t.threads))
+	c, err := rows.comparer(onThreads(ctx, t.threads), entryBits)
 	if err != nil {
 		return err
 	}

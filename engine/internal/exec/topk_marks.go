@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/exec/radix"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -44,10 +44,10 @@ func (m mark) compare(by []plan.SortKey, other mark) int {
 }
 
 // marks returns the marks of every step-th row of order.
-func (r *sortedRows) marks(order []key.Entry, step int) (all []mark) {
+func (r *sortedRows) marks(order []radix.Entry, step int) (all []mark) {
 	loaded := map[int][]*vector.Vec{} // the keys, by part
 	for i := step - 1; i < len(order); i += step {
-		at, row := int(order[i].Row/sortStride), int(order[i].Row%sortStride)
+		at, row := placeOf(order[i])
 		for k := len(loaded[at]); k < len(r.by); k++ {
 			loaded[at] = append(loaded[at], r.key(at, k))
 		}
@@ -62,20 +62,20 @@ func (r *sortedRows) marks(order []key.Entry, step int) (all []mark) {
 }
 
 // firstRows returns the first n rows in their order. r must have at least n.
-func (r *sortedRows) firstRows(n int, stop func() error) ([]key.Entry, error) {
+func (r *sortedRows) firstRows(n int, stop func() error) ([]radix.Entry, error) {
 	if err := r.number(); err != nil {
 		return nil, err
 	}
-	c, err := r.comparer(serially(stop))
+	c, err := r.comparer(serially(stop), orderBits)
 	if err != nil {
 		return nil, err
 	}
-	order, err := c.entries(serially(stop))
+	order, err := c.entries(stop)
 	if err != nil {
 		return nil, err
 	}
 	order = leadingEntries(order, n)
-	return order[:n], c.sort(order, make([]key.Entry, len(order)), wordPlace{}, stop)
+	return order[:n], c.sort(order, stop)
 }
 
 // add merges the marks of a run. It returns the n-th of all, if there are at least n.

@@ -44,6 +44,26 @@ func OrderedWords(w []uint64, v *vector.Vec, dict *column.Dict) []uint64 {
 	return w
 }
 
+// WordRange returns the least and the greatest of the OrderedWords of v with its dictionary, without
+// those of NULLs. lo > hi if there are none. spare must be at least as long as v.
+func WordRange(v *vector.Vec, spare []uint64) (lo, hi uint64) {
+	switch dense := v.Null == nil && v.Len() > 0; {
+	case dense && v.Type == column.Int:
+		least, most := kernel.MinMax(v.Int)
+		return uint64(least) ^ 1<<63, uint64(most) ^ 1<<63
+	case dense && v.Type == column.Float:
+		least, most := kernel.MinMax(v.Float)
+		return FloatWord(least), FloatWord(most)
+	}
+	lo = math.MaxUint64
+	for i, x := range OrderedWords(spare[:v.Len()], v, v.Dict) {
+		if !v.IsNull(i) {
+			lo, hi = min(lo, x), max(hi, x)
+		}
+	}
+	return lo, hi
+}
+
 // FloatWord returns a word with the order of the float. The words of 0 and -0 are the same.
 func FloatWord(x float64) uint64 {
 	b := math.Float64bits(x + 0)

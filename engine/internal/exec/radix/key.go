@@ -17,28 +17,15 @@ type Key struct {
 // tie is a range of rows that are equal before a key, and in the first bytes of that key.
 type tie struct{ lo, hi, key, bytes int }
 
-// checkRows is the number of rows between two calls of a stop function.
-const checkRows = 1 << 14
-
 // Sort sorts rows by at least one key. Afterwards, the Order of an entry is the index of the first
 // one with equal keys, and its Partition is 0. Sort ends early if stop returns an error.
 func (s *Sorter) Sort(rows []Entry, keys []Key, stop func() error) error {
 	s.ties = append(s.ties[:0], tie{hi: len(rows)})
-	for unchecked := 0; len(s.ties) > 0; {
+	for len(s.ties) > 0 {
 		t := pop(&s.ties)
 		t.bytes = keys[t.key].fill(rows[t.lo:t.hi], t.bytes)
-		s.Later = append(s.Later[:0], rows[t.lo:t.hi])
-		for len(s.Later) > 0 {
-			part := pop(&s.Later)
-			s.Step(part)
-			unchecked += len(part)
-			if unchecked < checkRows {
-				continue
-			}
-			unchecked = 0
-			if err := stop(); err != nil {
-				return err
-			}
+		if err := s.SortCodes(rows[t.lo:t.hi], stop); err != nil {
+			return err
 		}
 		s.findTies(rows, keys, t)
 	}

@@ -1,10 +1,9 @@
 package radix
 
 import (
-	"math"
 	"math/bits"
 
-	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/system/uninit"
 )
 
 // Entry is a row with the codes of its keys. Partition is compared first.
@@ -19,13 +18,14 @@ const EntryBytes = 16
 
 // Before reports whether the codes of e are less than those of o.
 func (e Entry) Before(o Entry) bool {
-	return e.Partition < o.Partition || e.Partition == o.Partition && e.Order < o.Order
+	_, borrow := bits.Sub64(e.Order, o.Order, 0) // one branch in place of three
+	return uint64(e.Partition) < uint64(o.Partition)+borrow
 }
 
 // Numbered returns entries for the rows below n, in the memory of rows if possible.
 func Numbered(rows []Entry, n int) []Entry {
 	if cap(rows) < n {
-		rows = column.MakeHuge[Entry](n)
+		rows = uninit.Make[Entry](n)
 	}
 	rows = rows[:n]
 	for i := range rows {
@@ -42,25 +42,38 @@ const (
 
 // Sorter is the memory of one worker. The zero value is ready for use.
 type Sorter struct {
-	Later [][]Entry // parts that Step has not sorted yet
-
-	spare  []Entry
-	counts []int32 // a stack
-	ties   []tie   // a stack
+	later     [][]Entry // parts that a step has not sorted yet
+	spare     []Entry
+	counts    []int32 // a stack
+	ties      []tie   // a stack
+	unchecked int     // rows since the last call of a stop function
 }
 
-// Bytes returns the memory of s, which is that of the most entries that it has got at once.
-func (s *Sorter) Bytes() int { return EntryBytes * len(s.spare) }
+// checkRows is the number of rows between two calls of a stop function.
+const checkRows = 1 << 14
 
-// Step sorts rows by their codes. If there are many, it only distributes them by a digit, and adds
-// the parts to Later.
-func (s *Sorter) Step(rows []Entry) {
-	if len(s.spare) < len(rows) {
-		s.spare = column.MakeHuge[Entry](len(rows))
+// SortCodes sorts rows by their codes. It ends early if stop returns an error.
+func (s *Sorter) SortCodes(rows []Entry, stop func() error) error {
+	if len(s.spare) < len(rows) && len(rows) > fewRows {
+		s.spare = uninit.Make[Entry](len(rows))
 	}
-	s.sort(rows)
+	for s.later = append(s.later[:0], rows); len(s.later) > 0; {
+		part := pop(&s.later)
+		if s.unchecked += len(part); s.unchecked >= checkRows {
+			s.unchecked = 0
+			if err := stop(); err != nil {
+				return err
+			}
+		}
+		s.sort(part)
+	}
+	if len(rows) >= checkRows {
+		return stop()
+	}
+	return nil
 }
 
+// sort is a step of SortCodes. It only distributes many rows by a digit, and adds the parts to later.
 func (s *Sorter) sort(rows []Entry) {
 	if len(rows) <= fewRows {
 		insert(rows)
@@ -69,31 +82,21 @@ func (s *Sorter) sort(rows []Entry) {
 	if isSorted(rows) {
 		return
 	}
-	lo, hi := rows[0], rows[0]
-	for _, e := range rows {
-		lo.Partition, hi.Partition = min(lo.Partition, e.Partition), max(hi.Partition, e.Partition)
-		lo.Order, hi.Order = min(lo.Order, e.Order), max(hi.Order, e.Order)
-	}
-	// The digit is one of the order if all partitions are the same.
-	span, ofOrder := uint64(hi.Partition-lo.Partition), uint64(0)
-	if span == 0 {
-		span, ofOrder = hi.Order-lo.Order, math.MaxUint64
-	}
-	shift := uint(max(bits.Len64(span)-min(bits.Len(uint(len(rows)))+1, digitBits), 0)) & 63
-	digit := func(e Entry) uint64 { return (uint64(e.Partition-lo.Partition) | (e.Order-lo.Order)&ofOrder) >> shift }
+	lo, hi := widen(rows[0], rows[0], rows)
+	d, values := digitBetween(lo, hi, min(bits.Len(uint(len(rows)))+1, digitBits))
 	below := len(s.counts)
-	s.counts = append(s.counts, make([]int32, span>>shift+1)...)
+	s.counts = append(s.counts, make([]int32, values)...)
 	next, spare := s.counts[below:], s.spare[:len(rows)]
 	for i, e := range rows {
 		spare[i] = e
-		next[digit(e)]++
+		next[d.of(e)]++
 	}
 	sum, most := int32(0), int32(0)
 	for i, n := range next {
 		next[i], sum, most = sum, sum+n, max(most, n)
 	}
 	for _, e := range spare {
-		at := &next[digit(e)]
+		at := &next[d.of(e)]
 		rows[*at] = e
 		*at++
 	}
@@ -103,7 +106,7 @@ func (s *Sorter) sort(rows []Entry) {
 			insert(rows[done:from])
 			done = next[i]
 			if len(rows) > stepRows {
-				s.Later = append(s.Later, part)
+				s.later = append(s.later, part)
 			} else {
 				s.sort(part)
 			}

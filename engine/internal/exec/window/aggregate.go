@@ -28,9 +28,11 @@ func (r *run) aggregate() {
 		r.computeMAD(args, counts)
 	case r.picking:
 		r.pickBest(args, counts)
+	case f == aggregate.Count && r.summing:
+		r.sumUp(counts, nil, nil)
 	case f == aggregate.Count:
 		for i, frame := range r.pieces {
-			r.out.Int[i] = int64(counts.in(frame))
+			r.out.Int[i] = int64(counts.in(frame) + r.carried())
 		}
 	case f == aggregate.WideSum:
 		r.sumNumbers(args, counts)
@@ -68,10 +70,16 @@ func zeroed[T int64 | float64](v []T, null []bool) []T {
 }
 
 func (r *run) sumInts(v []int64, counts counter) {
-	least, most := kernel.MinMax(v)
-	if limit := math.MaxInt64 / int64(len(v)); -limit <= least && most <= limit && !r.call.Distinct {
-		r.sumSmallInts(v, counts)
-		return
+	if !r.summing && !r.call.Distinct {
+		before, _ := r.carry.before.value.(aggregate.IntSum)
+		after, _ := r.carry.after.value.(aggregate.IntSum)
+		beyond, fits := before.Plus(after).As(aggregate.Sum)
+		least, most := kernel.MinMax(v)
+		limit := (math.MaxInt64 - max(beyond, -(beyond+1))) / int64(len(v))
+		if fits && -limit <= least && most <= limit {
+			r.sumSmallInts(v, counts, beyond)
+			return
+		}
 	}
 	add := func(s aggregate.IntSum, i int32) aggregate.IntSum { return s.Plus(aggregate.IntSumOf(v[i])) }
 	slide(r, counts, monoid[aggregate.IntSum]{add, aggregate.IntSum.Plus}, func(i int, s aggregate.IntSum, n int32) {
@@ -86,14 +94,15 @@ func (r *run) sumInts(v []int64, counts counter) {
 }
 
 // sumSmallInts is sumInts for values whose sums cannot overflow. It replaces them by prefix sums.
-func (r *run) sumSmallInts(v []int64, counts counter) {
+// beyond is the sum of the carried rows.
+func (r *run) sumSmallInts(v []int64, counts counter, beyond int64) {
 	total := int64(0)
 	for i, x := range v {
 		total += x
 		v[i] = total
 	}
 	for i, frame := range r.pieces {
-		sum := int64(0)
+		sum := beyond
 		for _, s := range frame {
 			if s.hi > 0 {
 				sum += v[s.hi-1]
@@ -102,7 +111,7 @@ func (r *run) sumSmallInts(v []int64, counts counter) {
 				sum -= v[s.lo-1]
 			}
 		}
-		if n := counts.in(frame); n == 0 {
+		if n := counts.in(frame) + r.carried(); n == 0 {
 			r.setNull(i)
 		} else if r.call.Func == aggregate.Avg {
 			r.out.Float[i] = float64(sum) / float64(n)
@@ -158,15 +167,21 @@ func (r *run) logical(v []bool, counts counter) {
 			trues[i+1] += int32(x)
 		}
 	}
+	if r.summing {
+		r.sumUp(counts, func(s span) any { return trues.in([]span{s}) }, func(a, b any) any { return a.(int32) + b.(int32) })
+		return
+	}
+	before, _ := r.carry.before.value.(int32)
+	after, _ := r.carry.after.value.(int32)
 	for i, frame := range r.pieces {
-		needed := counts.in(frame)
+		needed := counts.in(frame) + r.carried()
 		if needed == 0 {
 			r.setNull(i)
 		}
 		if needed == 0 || r.call.Func == aggregate.BoolOr {
 			needed = 1
 		}
-		r.out.Bool[i] = trues.in(frame) >= needed
+		r.out.Bool[i] = before+trues.in(frame)+after >= needed
 	}
 }
 
@@ -240,5 +255,30 @@ func extremes[T cmp.Ordered](r *run, keys []T, least bool, counts counter) {
 		}
 		return plus(a, i+1)
 	}
-	slide(r, counts, monoid[int32]{add, plus}, func(i int, best, _ int32) { r.from[i] = r.numbers[best-1] })
+	m, numbers := monoid[int32]{add, plus}, r.numbers
+	if r.summing {
+		r.sumUp(counts, func(s span) any {
+			i := m.of(s) - 1
+			return bestRow{keys[i], numbers[i]}
+		}, func(a, b any) any {
+			if x, y := a.(bestRow).key.(T), b.(bestRow).key.(T); least && y < x || !least && y > x {
+				return b
+			}
+			return a
+		})
+		return
+	}
+	for _, beyond := range []*total{&r.carry.before, &r.carry.after} {
+		if best, ok := beyond.value.(bestRow); ok { // it gets an index behind the others
+			keys, numbers = append(keys, best.key.(T)), append(numbers, best.row)
+			beyond.value = int32(len(keys))
+		}
+	}
+	slide(r, counts, m, func(i int, best, _ int32) { r.from[i] = numbers[best-1] })
+}
+
+// bestRow is the value of a total of extremes.
+type bestRow struct {
+	key any
+	row int32
 }

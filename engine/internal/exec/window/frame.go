@@ -102,8 +102,8 @@ func fill[T any](s []T, x T) {
 	}
 }
 
-// pieces yields each index with its frame: one span, or three if the frame has an exclusion. Each
-// of them moves forward from row to row, with the exception in search.
+// pieces yields each own index with its frame: one span, or three if the frame has an exclusion.
+// Each of them moves forward from row to row, with the exception in search.
 func (r *run) pieces(yield func(i int32, frame []span) bool) {
 	exclude, peers := r.call.Frame.Exclude, span{}
 	var frame [3]span
@@ -122,7 +122,10 @@ func (r *run) pieces(yield func(i int32, frame []span) bool) {
 				frame[1].hi++
 			}
 		}
-		if r.stopped(i) || !yield(i, frame[:n]) {
+		if r.stopped(i) || i == r.own.hi {
+			return
+		}
+		if i >= r.own.lo && !yield(i, frame[:n]) {
 			return
 		}
 	}

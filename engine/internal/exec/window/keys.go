@@ -1,6 +1,7 @@
 package window
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"math/bits"
@@ -13,14 +14,15 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/system/uninit"
 )
 
 // field is a part of a key: a number for each row, with the order of the rows.
 type field struct {
-	words func(c *coder, batch int, dst []uint64)
-	least uint64 // is subtracted from the words
-	bits  int    // the bit width of the greatest word minus least
-	flip  uint64 // all bits for DESC
+	words func(c *coder, batch int, dst []uint64) // nil if all numbers are 0
+	least uint64                                  // is subtracted from the words
+	bits  int                                     // the bit width of the greatest word minus least
+	flip  uint64                                  // all bits for DESC
 }
 
 // code is several fields in one word, the first in the highest bits.
@@ -31,6 +33,18 @@ func (k code) bits() (n int) {
 		n += f.bits
 	}
 	return n
+}
+
+// prefix returns a code as wide as k, in which only the fields that have its first bits are not 0.
+func (k code) prefix(bits int) code {
+	k = slices.Clone(k)
+	for i := range k {
+		if bits <= 0 {
+			k[i].words = nil
+		}
+		bits -= k[i].bits
+	}
+	return k
 }
 
 // coder is the memory of a worker that computes codes.
@@ -52,12 +66,16 @@ func (c *coder) release() {
 // fill sets dst to the codes of the rows of a batch.
 func (c *coder) fill(k code, batch int, dst []uint64) []uint64 {
 	clear(dst)
+	after := k.bits()
 	for _, f := range k {
+		if after -= f.bits; f.words == nil {
+			break
+		}
 		words := c.field[:len(dst)]
 		f.words(c, batch, words)
-		least, shift, flip := f.least, uint(f.bits)&63, f.flip
+		least, shift, flip := f.least, uint(after)&63, f.flip
 		for i, x := range words {
-			dst[i] = dst[i]<<shift | ((x - least) ^ flip)
+			dst[i] |= ((x - least) ^ flip) << shift
 		}
 	}
 	return dst
@@ -82,14 +100,6 @@ func (w *Window) eachBatch(ctx context.Context, workers int, f func(c *coder, wo
 			f(c, worker, i)
 		}
 		return ctx.Err()
-	})
-}
-
-// eachCoded is eachBatch with the codes of the rows, and the number of the first.
-func (w *Window) eachCoded(ctx context.Context, partition, order code, f func(worker, first int, partitions, orders []uint64)) error {
-	return w.eachBatch(ctx, w.threads, func(c *coder, worker, i int) {
-		n := w.batches[i].Len()
-		f(worker, w.first[i], c.fill(partition, i, c.partition[:n]), c.fill(order, i, c.order[:n]))
 	})
 }
 
@@ -123,20 +133,44 @@ func (w *Window) fit(ctx context.Context, high, low code, width int) (code, erro
 		return nil, err
 	}
 	defer w.shrink((entryBytes - 4) * len(sorted))
-	return code{w.ranked(denseRanks(sorted))}, nil
+	ranks, most, err := w.denseRanks(ctx, sorted)
+	return code{w.ranked(ranks, most)}, err
 }
 
 // denseRanks returns the rank of each row without gaps, from 0, and the greatest.
-func denseRanks(sorted []entry) ([]uint32, uint32) {
-	ranks, rank := column.MakeHuge[uint32](len(sorted)), uint32(0)
-	for i := 1; i < len(sorted); i++ {
-		if sorted[i-1].Before(sorted[i]) {
-			rank++
-		}
-		ranks[sorted[i].Row] = rank
+func (w *Window) denseRanks(ctx context.Context, sorted []entry) (ranks []uint32, most uint32, err error) {
+	if ranks, err = uninit.MakeTouched[uint32](ctx, w.threads, len(sorted)); err != nil {
+		return nil, 0, err
 	}
-	return ranks, rank
+	before := make([]uint32, (len(sorted)+rangeRows-1)/rangeRows) // the rank before each range
+	err = task.ForRanges(ctx, w.threads, len(sorted), rangeRows, func(_, lo, hi int) {
+		before[lo/rangeRows] = uint32(countSteps(sorted[max(lo-1, 0):hi]))
+	})
+	for i, steps := range before {
+		before[i], most = most, most+steps
+	}
+	return ranks, most, cmp.Or(err, task.ForRanges(ctx, w.threads, len(sorted), rangeRows, func(_, lo, hi int) {
+		rank, last := before[lo/rangeRows], sorted[max(lo-1, 0)]
+		for _, e := range sorted[lo:hi] {
+			rank += uint32(step(last, e))
+			ranks[e.Row], last = rank, e
+		}
+	}))
 }
+
+// rangeRows is the number of rows that a worker takes at a time in a simple loop.
+const rangeRows = 1 << 15
+
+// countSteps returns the number of sorted rows that are no peers of the row before.
+func countSteps(sorted []entry) (n int) {
+	for i := 1; i < len(sorted); i++ {
+		n += step(sorted[i-1], sorted[i])
+	}
+	return n
+}
+
+// step returns 1 if the codes of two rows differ, and else 0.
+func step(a, b entry) int { return int(min(a.Order^b.Order|uint64(a.Partition^b.Partition), 1)) }
 
 // ranked returns the field with a number for each row, of which most is the greatest.
 func (w *Window) ranked(ranks []uint32, most uint32) field {
@@ -173,15 +207,10 @@ func (w *Window) valueFields(ctx context.Context, col int) ([]field, error) {
 	least, most, nulls := uint64(math.MaxUint64), uint64(0), false
 	err := w.eachBatch(ctx, w.threads, func(c *coder, _, batch int) {
 		v := c.column(w.batches[batch], col)
-		lo, hi, null := uint64(math.MaxUint64), uint64(0), v.Null
-		for i, x := range key.OrderedWords(c.field[:v.Len()], v, v.Dict) {
-			if null == nil || !null[i] {
-				lo, hi = min(lo, x), max(hi, x)
-			}
-		}
+		lo, hi := key.WordRange(v, c.field[:])
 		mu.Lock()
 		defer mu.Unlock()
-		least, most, nulls = min(least, lo), max(most, hi), nulls || null != nil
+		least, most, nulls = min(least, lo), max(most, hi), nulls || v.Null != nil
 	})
 	if err != nil || least > most {
 		return nil, err

@@ -27,13 +27,18 @@ func (w *Window) stringFields(ctx context.Context, col int, anyOrder bool) ([]fi
 	if err != nil {
 		return nil, err
 	}
-	ranks, most := denseRanks(sorted)
-	for i, id := range ids {
-		if id > 0 {
-			ids[i] = ranks[id-1] + 1
-		}
+	ranks, most, err := w.denseRanks(ctx, sorted)
+	if err != nil {
+		return nil, err
 	}
-	return []field{w.ranked(ids, most+1)}, nil
+	err = task.ForRanges(ctx, w.threads, len(ids), rangeRows, func(_, lo, hi int) {
+		for i, id := range ids[lo:hi] {
+			if id > 0 {
+				ids[lo+i] = ranks[id-1] + 1
+			}
+		}
+	})
+	return []field{w.ranked(ids, most+1)}, err
 }
 
 // stringsOf returns the strings of a column, and for each row the number of its string, from 1, or
@@ -89,14 +94,12 @@ func (w *Window) sortStrings(ctx context.Context, texts []string, anyOrder bool)
 	if !anyOrder {
 		word, common = radix.TextWord, radix.CommonPrefix(sorted, texts, 0)
 	}
-	parts := (len(texts) + runRows - 1) / runRows
-	err := task.ForEach(ctx, w.threads, parts, func(_ context.Context, _, part int) error {
-		for i := part * runRows; i < min((part+1)*runRows, len(texts)); i++ {
+	err := task.ForRanges(ctx, w.threads, len(texts), runRows, func(_, lo, hi int) {
+		for i := lo; i < hi; i++ {
 			sorted[i].Order = word(texts[i][common:])
 		}
-		return nil
 	})
-	if err = cmp.Or(err, w.sortParts(ctx, [][]entry{sorted})); err != nil {
+	if err = cmp.Or(err, w.parallel().SortEntries(ctx, sorted)); err != nil {
 		return nil, err
 	}
 	// The strings with the same word become a partition, which is sorted on its own.

@@ -22,28 +22,42 @@ func (r *run) rank() {
 		r.computeTiles(r.values(r.call.Args[0]))
 		return
 	}
+	before := r.carry.before.count + r.firstGroups()
 	for starts := range r.groups {
-		first, n := starts[0], starts[len(starts)-1]-starts[0]
+		first, n := starts[0]-r.skipped, max(starts[len(starts)-1]-starts[0], r.size)
 		for g, hi := range starts[1:] {
-			switch lo := starts[g]; f {
+			lo := starts[g]
+			peers := span{lo - first, hi - first} // in the partition
+			if r.group.hi > 0 {
+				peers = r.group
+			}
+			switch f {
 			case aggregate.Rank:
-				fill(out.Int[lo:hi], int64(lo-first+1))
+				fill(out.Int[lo:hi], int64(peers.lo+1))
 			case aggregate.DenseRank:
-				fill(out.Int[lo:hi], int64(g+1))
+				fill(out.Int[lo:hi], int64(before+int32(g)))
 			case aggregate.PercentRank:
-				fill(out.Float[lo:hi], float64(lo-first)/float64(max(n-1, 1)))
+				fill(out.Float[lo:hi], float64(peers.lo)/float64(max(n-1, 1)))
 			case aggregate.CumeDist:
-				fill(out.Float[lo:hi], float64(hi-first)/float64(n))
+				fill(out.Float[lo:hi], float64(peers.hi)/float64(n))
 			}
 		}
 	}
 }
 
+// firstGroups returns 1 if a group of peers begins with the first row of s, and else 0.
+func (s *section) firstGroups() int32 {
+	if s.group.hi > 0 && s.group.lo < s.skipped {
+		return 0
+	}
+	return 1
+}
+
 // computeTiles computes NTILE.
 func (r *run) computeTiles(tiles *vector.Vec) {
 	for lo, hi := range r.partitions {
-		for i, n := int(lo), int64(hi-lo); i < int(hi); i++ {
-			switch k, at := tiles.Int[i], int64(i)-int64(lo); {
+		for i, n := int(lo), int64(max(hi-lo, r.size)); i < int(hi); i++ {
+			switch k, at := tiles.Int[i], int64(i)-int64(lo-r.skipped); {
 			case tiles.IsNull(i):
 				r.out.SetNull(i)
 			case k < 1:

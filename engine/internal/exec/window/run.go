@@ -8,13 +8,16 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/radix"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// runRows is the minimum number of rows that a worker takes at a time, and rowBytes about what it
-// needs for each.
-const runRows, rowBytes = 1 << 13, 64
+// runRows is the minimum number of rows that a worker takes at a time.
+var runRows = 1 << 13
+
+// rowBytes is about the memory that a worker needs for each row.
+const rowBytes = 64
 
 // run is a worker with a section. An index is the position of a row among its entries.
 type run struct {
@@ -26,6 +29,9 @@ type run struct {
 	peers   []int32 // the start of each peer group, and then the end; empty until needed
 
 	call    *plan.WindowCall
+	carry   *carry // that of the call; zero if it needs none
+	none    carry
+	summing bool    // this is the first pass, which only sets carry
 	lo, hi  []int32 // the frames, before any exclusion
 	out     vector.Vec
 	from    []int32
@@ -38,8 +44,8 @@ type run struct {
 	err     error
 }
 
-// compute computes all calls for some rows.
-func (r *run) compute(ctx context.Context, w *Window, s section) error {
+// compute computes the calls of a section. With summing, it sets only their totals.
+func (r *run) compute(ctx context.Context, w *Window, s section, summing bool) error {
 	entries := s.entries
 	if err := w.grow(rowBytes * len(entries)); err != nil {
 		return err
@@ -54,12 +60,22 @@ func (r *run) compute(ctx context.Context, w *Window, s section) error {
 			r.ends = append(r.ends, int32(i+1))
 		}
 	}
-	for i, to := range w.results {
-		r.call, r.used = &w.node.Calls[i], 0
-		if r.call.Framed() {
-			r.frames()
+	r.summing = summing
+	for _, k := range s.calls {
+		r.call, r.used, r.carry = &w.node.Calls[k], 0, &r.none
+		if s.isNeeded(r.call) && s.carries != nil {
+			r.carry = &s.carries[k]
 		}
-		r.computeCall(to)
+		switch {
+		case !summing:
+			r.computeCall(w.results[k])
+		case r.carry == &r.none:
+		case r.call.Func == aggregate.DenseRank:
+			r.carry.before.count = r.firstGroups() + int32(countSteps(entries))
+		default:
+			r.picking = r.call.Func.Picks()
+			r.aggregate()
+		}
 		if r.err != nil || ctx.Err() != nil {
 			return cmp.Or(ctx.Err(), r.call.Label.Wrap(fmt.Errorf("%s: %w", r.call.Agg, r.err)))
 		}
@@ -68,7 +84,10 @@ func (r *run) compute(ctx context.Context, w *Window, s section) error {
 }
 
 // computeCall computes the current call, and writes its results to the positions of their rows.
-func (r *run) computeCall(to result) {
+func (r *run) computeCall(to *result) {
+	if r.call.Framed() {
+		r.frames()
+	}
 	if to.lists != nil {
 		r.collect(to.lists)
 		return
@@ -91,7 +110,7 @@ func (r *run) computeCall(to result) {
 	if r.picking {
 		scatter(r, to.from, r.from)
 	} else {
-		r.store(to.values)
+		r.store(to)
 	}
 }
 
@@ -158,7 +177,8 @@ func (r *run) groups(yield func(starts []int32) bool) {
 }
 
 // store writes out to the positions of its rows.
-func (r *run) store(to *vector.Vec) {
+func (r *run) store(all *result) {
+	to := all.values
 	switch to.Type {
 	case column.Bool:
 		scatter(r, to.Bool, r.out.Bool)
@@ -171,7 +191,7 @@ func (r *run) store(to *vector.Vec) {
 	}
 	for i, null := range r.out.Null {
 		if null && int(r.own.lo) <= i && i < int(r.own.hi) {
-			to.Null[r.numbers[i]] = true
+			all.nulls()[r.numbers[i]] = true
 		}
 	}
 }

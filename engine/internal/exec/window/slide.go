@@ -6,6 +6,14 @@ type monoid[T any] struct {
 	plus func(a, b T) T        // changes neither
 }
 
+// of returns the aggregate of the rows of s.
+func (m *monoid[T]) of(s span) (x T) {
+	for i := s.lo; i < s.hi; i++ {
+		x = m.add(x, i)
+	}
+	return x
+}
+
 // slider has the aggregate of a span that moves forward. It is a queue made of two stacks: a row is
 // combined once when it comes in, and once when it moves to the front.
 type slider[T any] struct {
@@ -45,9 +53,16 @@ func slide[T comparable](r *run, counts counter, m monoid[T], result func(i int,
 		slideDistinct(r, counts, m, result)
 		return
 	}
+	if r.summing {
+		r.sumUp(counts, func(s span) any { return m.of(s) }, func(a, b any) any { return m.plus(a.(T), b.(T)) })
+		return
+	}
+	before, hasBefore := r.carry.before.value.(T)
+	after, hasAfter := r.carry.after.value.(T)
+	carried := r.carried()
 	var sliders [3]slider[T]
 	for i, frame := range r.pieces {
-		n := counts.in(frame)
+		n := counts.in(frame) + carried
 		if n == 0 {
 			r.setNull(i)
 			continue
@@ -55,6 +70,12 @@ func slide[T comparable](r *run, counts counter, m monoid[T], result func(i int,
 		x := sliders[0].slide(&m, frame[0])
 		for k := 1; k < len(frame); k++ {
 			x = m.plus(x, sliders[k].slide(&m, frame[k]))
+		}
+		if hasBefore {
+			x = m.plus(before, x)
+		}
+		if hasAfter {
+			x = m.plus(x, after)
 		}
 		result(int(i), x, n)
 	}

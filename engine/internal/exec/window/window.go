@@ -5,6 +5,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
@@ -13,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/system/uninit"
 )
 
 // what is the name of the operator in out-of-memory errors.
@@ -30,7 +32,7 @@ type Window struct {
 	batches []*vector.Batch   // all, in the order of the input
 	first   []int             // the number of the first row of each, and then the number of all rows
 	columns []vector.Whole    // the columns that the calls read
-	results []result          // one for each call
+	results []*result         // one for each call
 }
 
 // result has the values of a call by row, or for a call that picks, the rows to take them from.
@@ -38,6 +40,7 @@ type result struct {
 	values *vector.Vec
 	from   []int32 // -1 for NULL
 	lists  *frameLists
+	nulls  func() []bool // returns the Null of values, which its first call makes
 }
 
 // New returns a Window, and the expressions over the input of n that Keep wants as columns.
@@ -122,10 +125,44 @@ func (w *Window) Finish(ctx context.Context) error {
 		return err
 	}
 	defer w.shrink(entryBytes * len(sorted))
-	runs, workers := w.sections(sorted), make([]run, w.threads)
-	return task.ForEach(ctx, w.threads, len(runs), func(ctx context.Context, worker, i int) error {
-		return workers[worker].compute(ctx, w, runs[i])
+	whole, cut := w.sections(sorted)
+	workers := make([]run, w.threads)
+	if err := w.setCarries(ctx, cut, workers); err != nil {
+		return err
+	}
+	sections := append(whole, slices.Concat(cut...)...)
+	return task.ForEach(ctx, w.threads, len(sections), func(ctx context.Context, worker, i int) error {
+		return workers[worker].compute(ctx, w, sections[i], false)
 	})
+}
+
+// newResult makes room for the results of c.
+func (w *Window) newResult(ctx context.Context, c *plan.WindowCall) (r *result, err error) {
+	r, n := &result{}, w.rows()
+	if err := w.grow(9 * n); err != nil {
+		return nil, err
+	}
+	switch {
+	case c.Func == aggregate.Collect:
+		if err = w.grow(listRowBytes * n); err == nil {
+			r.lists = &frameLists{frames: make([]listFrame, n)}
+		}
+	case c.Func.Picks():
+		r.from, err = uninit.MakeTouched[int32](ctx, w.threads, n)
+	case c.T == column.Int:
+		r.values = &vector.Vec{Type: c.T}
+		r.values.Int, err = uninit.MakeTouched[int64](ctx, w.threads, n)
+	case c.T == column.Float:
+		r.values = &vector.Vec{Type: c.T}
+		r.values.Float, err = uninit.MakeTouched[float64](ctx, w.threads, n)
+	default:
+		r.values = vector.Make(c.T, n)
+	}
+	r.nulls = sync.OnceValue(func() []bool {
+		r.values.Null = column.MakeHuge[bool](n)
+		return r.values.Null
+	})
+	return r, err
 }
 
 // prepare gathers the columns that the calls read, and makes room for their results.
@@ -135,23 +172,9 @@ func (w *Window) prepare(ctx context.Context) (err error) {
 		if c.Frame.From.Value != nil || c.Frame.To.Value != nil {
 			read = append(read, w.node.Order[len(w.node.Order)-1].Expr)
 		}
-		if err := w.grow(9 * w.rows()); err != nil {
+		r, err := w.newResult(ctx, &c)
+		if err != nil {
 			return err
-		}
-		var r result
-		switch {
-		case c.Func == aggregate.Collect:
-			if err := w.grow(listRowBytes * w.rows()); err != nil {
-				return err
-			}
-			r.lists = &frameLists{frames: make([]listFrame, w.rows())}
-		case c.Func.Picks():
-			r.from = column.MakeHuge[int32](w.rows())
-		default:
-			r.values = vector.Make(c.T, w.rows())
-			if !c.Func.Counts && len(c.Args) > 0 {
-				r.values.Nulls()
-			}
 		}
 		w.results = append(w.results, r)
 	}
