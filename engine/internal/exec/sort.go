@@ -206,7 +206,7 @@ func (w *sortWorker) trim(stop func() error) error {
 	return nil
 }
 
-// leadingEntries drops most entries whose orders are not among the n smallest. Each of n interleaved
+// leadingEntries drops most entries whose codes are not among the n smallest. Each of n interleaved
 // parts has an entry with at most the greatest of their minima.
 func leadingEntries(all []radix.Entry, n int) []radix.Entry {
 	least := slices.Repeat([]uint64{math.MaxUint64}, n)
@@ -270,7 +270,7 @@ func (s *sorter) read(_ context.Context, _, m int, push func(*vector.Batch) erro
 	order := s.order[m*morselRows:]
 	order = order[:min(morselRows, len(order))]
 	for len(order) > 0 {
-		k := min(vector.Size, len(order))
+		k := batchRows(s.columns, order, s.mem.BatchBytes(s.threads))
 		if err := push(gatherRows(s.columns, order[:k])); err != nil {
 			return err
 		}
@@ -280,6 +280,7 @@ func (s *sorter) read(_ context.Context, _, m int, push func(*vector.Batch) erro
 }
 
 func (s *sorter) release() {
+	s.order, s.columns = nil, nil // the query may still refer to s while its next pass fills
 	for _, w := range s.workers {
 		if w != nil {
 			s.mem.Shrink(w.memory)

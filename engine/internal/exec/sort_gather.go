@@ -10,7 +10,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/radix"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
-	"github.com/eau2db/eau2/internal/types/shapes"
 )
 
 // sortedColumn is a column of the sorted rows, from which rows can be gathered.
@@ -20,8 +19,29 @@ type sortedColumn struct {
 	// fill sets v to the values of the rows in order.
 	fill func(v *vector.Vec, order []radix.Entry)
 	null func(radix.Entry) bool // nil if there are no NULLs
+	// weight is nil, or returns the memory that fill takes for a row beside its place in v.
+	weight func(radix.Entry) int64
 	// array is nil, or returns the rows in order as an array. The other fields are then unused.
 	array func(order []radix.Entry) *column.Array
+}
+
+// batchRows returns how many of the first rows of order make a batch of about so many bytes.
+func batchRows(columns []sortedColumn, order []radix.Entry, bytes int64) int {
+	order = order[:min(len(order), vector.Size)]
+	if !slices.ContainsFunc(columns, func(c sortedColumn) bool { return c.weight != nil }) {
+		return len(order)
+	}
+	for n, e := range order {
+		for i := range columns {
+			if weight := columns[i].weight; weight != nil {
+				bytes -= weight(e)
+			}
+		}
+		if bytes < 0 {
+			return max(n, 1)
+		}
+	}
+	return len(order)
 }
 
 // gatherRows returns a batch of the rows in order.
@@ -84,8 +104,10 @@ func (r *sortedRows) column(ctx context.Context, c *comparer, i, threads int) (s
 	if s, ok := c.decoder(i); ok {
 		return s, nil
 	}
-	switch {
-	case r.allNested(i):
+	switch weight, isNested := r.nestedWeight(i); {
+	case isNested && weight >= heavyRow*int64(r.n):
+		return r.heavy(i), nil
+	case isNested:
 		return r.joined(i), nil
 	case r.isInTable(i):
 		return r.windows(i).column(), nil
@@ -145,40 +167,6 @@ func (r *sortedRows) hasTexts(i int) bool {
 		}
 	}
 	return false
-}
-
-// allNested reports whether all parts have the children of column i, and these fit in one array.
-func (r *sortedRows) allNested(i int) bool {
-	weight := int64(0)
-	for _, p := range r.parts {
-		if p.own == nil || p.own[i] == nil || !shapes.AreAlike(p.own[i], r.parts[0].own[i]) {
-			return false
-		}
-		weight += p.own[i].Weight(0, p.n)
-	}
-	return weight <= shapes.MaxWeight
-}
-
-// joined returns column i as the rows of one nested array.
-func (r *sortedRows) joined(i int) sortedColumn {
-	parts, first, n := make([]*column.Array, len(r.parts)), make([]int32, len(r.parts)), 0
-	for k, p := range r.parts {
-		parts[k], first[k], n = p.own[i], int32(n), n+p.n
-		p.own[i] = nil
-	}
-	all := shapes.Concat(parts)
-	return sortedColumn{typ: column.String, fill: func(v *vector.Vec, order []radix.Entry) {
-		rows := make([]int32, len(order))
-		for k, e := range order {
-			p, row := placeOf(e)
-			rows[k] = first[p] + int32(row)
-		}
-		if all.Layout.IsNested() {
-			v.SetNested(all.Gather(rows), 0, len(rows), nil) // later passes then read sequentially
-		} else {
-			v.Fill(column.Null(column.String), len(rows)) // all rows are NULL
-		}
-	}}
 }
 
 // arrayWindow is the rows of a part in an array, from lo on.

@@ -15,8 +15,8 @@ import (
 
 // comparer compares rows by their keys. Each key of a row has a word. If the words of two rows
 // differ, they give the order. If they are equal and the key is exact, the rows are equal in this
-// key. Otherwise the vectors of the key decide. This is necessary for NULLs, and for strings without
-// a common dictionary.
+// key. Otherwise the vectors of the key decide. This is necessary for NULLs, and for strings
+// without a common dictionary.
 //
 // The entry of a row has the leading keys side by side: see sortCode. Only later keys have their
 // words stored, and those that are costly to compute.

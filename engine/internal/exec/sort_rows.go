@@ -90,8 +90,8 @@ func (r *sortedRows) add(b *vector.Batch, keys []*vector.Vec) (bytes int64) {
 // arrayBytes is the memory of an array without its values.
 const arrayBytes = int64(unsafe.Sizeof(column.Array{}))
 
-// narrowCopy returns a copy of column i of b if that is an array of numbers or codes, which a vector
-// would widen, and else nil.
+// narrowCopy returns a copy of column i of b if that is an array of numbers or codes, which a
+// vector would widen, and else nil.
 func narrowCopy(b *vector.Batch, i int) *column.Array {
 	a, lo, sel, ok := b.Array(i)
 	if !ok || a.Valid != nil {
@@ -121,8 +121,13 @@ func (r *sortedRows) ownArray(b *vector.Batch, i int) *column.Array {
 	if !b.IsNested(i) || slices.ContainsFunc(r.by, isKey) {
 		return nil
 	}
+	_, _, sel, _ := b.AnyArray(i)
 	if v := b.Nested(i); v.Len() <= v.Nested.N && v.IsLight() {
-		if a := v.Compact(); a.Layout.IsNested() {
+		a := v.Compact()
+		if len(sel) > 0 && int(sel[len(sel)-1]-sel[0]) == len(sel)-1 {
+			a = a.Gather(vector.Range(0, a.N)) // a slice would keep the dropped rows alive
+		}
+		if a.Layout.IsNested() {
 			return a
 		}
 	}

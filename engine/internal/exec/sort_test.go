@@ -125,6 +125,43 @@ func someValues(r *rand.Rand) (values []column.Value) {
 	return values
 }
 
+// TestASortPassesOnLongListsInSmallBatches guards against a second copy of all rows.
+func TestASortPassesOnLongListsInSmallBatches(t *testing.T) {
+	const rows, length = 300, 3000
+	ids, elements := vector.Make(column.Int, rows), vector.Make(column.Int, rows*length)
+	lists := &column.Array{Type: column.String, Layout: column.List, N: rows, Off: make([]int32, rows+1)}
+	for i := range rows {
+		ids.Int[i], lists.Off[i+1] = int64(i*7%rows), int32((i+1)*length)
+		elements.Int[i*length] = ids.Int[i]
+	}
+	lists.Children = []*column.Array{elements.Array()}
+	n := &plan.Sort{Keys: []plan.SortKey{{Expr: &plan.Column{T: column.Int}}}, Limit: -1}
+	s := newSort(n, 4, NewMemory(32<<20))
+	defer s.release()
+	w, _ := s.worker(0)
+	var in vector.Batch
+	in.SetWindow([]*column.Array{ids.Array(), lists}, 0, rows)
+	if err := errors.Join(w.push(&in), s.finish(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+	next := 0
+	err := s.read(t.Context(), 0, 0, func(b *vector.Batch) error {
+		if bytes := b.Nested(1).Weight(); bytes > 2*s.mem.BatchBytes(s.threads) {
+			t.Errorf("a batch of %d rows has %d bytes", b.Len(), bytes)
+		}
+		for _, text := range b.Col(1).Strings() {
+			if !strings.HasPrefix(text, fmt.Sprintf("[%d,", next)) {
+				return fmt.Errorf("row %d is %.20s", next, text)
+			}
+			next++
+		}
+		return nil
+	})
+	if err != nil || next != rows {
+		t.Errorf("%d rows: %v", next, err)
+	}
+}
+
 // TestASortIsLeftSoon checks that a sort looks at its context so often that no goroutine works on
 // for long, even if the first key says little.
 func TestASortIsLeftSoon(t *testing.T) {

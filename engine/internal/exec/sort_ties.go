@@ -36,7 +36,7 @@ func sortParallel(ctx context.Context, threads int, c *comparer) ([]radix.Entry,
 	})
 }
 
-// sortTies is the radix.Ties of rows that have the words of a place, or their codes if its key is -1.
+// sortTies is the radix.Ties of rows that have the words of a place, or for key -1 their codes.
 type sortTies struct {
 	*comparer
 	at      wordPlace

@@ -347,7 +347,7 @@ func copyRange(all *column.Array, at int, a *column.Array, lo, n int) bool {
 	return true
 }
 
-// packBits sets the first bits of dst to values, inverted by flip. The rest of their last byte is 0.
+// packBits sets the first bits of dst to values, inverted by flip. Their last byte ends in zeros.
 func packBits(dst []byte, values []bool, flip byte) {
 	at := 0
 	for eight := range slices.Chunk(BoolBytes(values), 8) {

@@ -11,7 +11,8 @@ import (
 // touched by one of them: workers that fault on the same huge page would each clear one.
 func MakeTouched[T any](ctx context.Context, workers, n int) ([]T, error) {
 	s := Make[T](n)
-	return s, touch(ctx, workers, unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(s))), n*int(unsafe.Sizeof(s[0]))))
+	bytes := unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(s))), n*int(unsafe.Sizeof(s[0])))
+	return s, touch(ctx, workers, bytes)
 }
 
 func touch(ctx context.Context, workers int, b []byte) error {

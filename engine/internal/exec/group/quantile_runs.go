@@ -28,11 +28,14 @@ type valueRuns struct {
 
 // pairOfRuns is pair for at least longFrom values. Each pass copies only those that a sample shows
 // to be near the wanted ones. ok is false if a sample was misleading.
-func (s *selector) pairOfRuns(ctx context.Context, threads int, all valueRuns, k int) (lo, hi float64, ok bool, err error) {
+func (s *selector) pairOfRuns(
+	ctx context.Context, threads int, all valueRuns, k int,
+) (lo, hi float64, ok bool, err error) {
 	for all.n >= longFrom {
 		from, to := all.bracket(k)
 		// Values that equal the bounds are left out, since there may be any number of them.
-		near, below, err := all.between(ctx, threads, math.Nextafter(from, math.Inf(1)), math.Nextafter(to, math.Inf(-1)))
+		above, under := math.Nextafter(from, math.Inf(1)), math.Nextafter(to, math.Inf(-1))
+		near, below, err := all.between(ctx, threads, above, under)
 		if err != nil {
 			return 0, 0, false, err
 		}

@@ -44,8 +44,8 @@ func OrderedWords(w []uint64, v *vector.Vec, dict *column.Dict) []uint64 {
 	return w
 }
 
-// WordRange returns the least and the greatest of the OrderedWords of v with its dictionary, without
-// those of NULLs. lo > hi if there are none. spare must be at least as long as v.
+// WordRange returns the least and the greatest of the OrderedWords of v with its dictionary,
+// without those of NULLs. lo > hi if there are none. spare must be at least as long as v.
 func WordRange(v *vector.Vec, spare []uint64) (lo, hi uint64) {
 	switch dense := v.Null == nil && v.Len() > 0; {
 	case dense && v.Type == column.Int:

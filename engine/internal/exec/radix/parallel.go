@@ -24,8 +24,8 @@ type Source struct {
 type Ties interface {
 	// Break sorts each run of equal codes among sorted rows, and leaves their codes as they were.
 	Break(s *Sorter, rows []Entry, stop func() error) error
-	// Next gives many rows with equal codes their next ones, and returns the Ties of these, which may
-	// be nil.
+	// Next gives many rows with equal codes their next ones, and returns the Ties of these, which
+	// may be nil.
 	Next(ctx context.Context, threads int, rows []Entry) (Ties, error)
 }
 

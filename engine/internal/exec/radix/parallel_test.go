@@ -49,7 +49,8 @@ func TestParallelIsAStableSortWithAnyThreads(t *testing.T) {
 	for seed := range uint64(300) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		n := r.IntN(3000)
-		s := Source{Batches: (n + batchRows - 1) / batchRows, Rows: n, PartitionBits: r.IntN(33) * r.IntN(2), OrderBits: r.IntN(65)}
+		s := Source{Batches: (n + batchRows - 1) / batchRows, Rows: n}
+		s.PartitionBits, s.OrderBits = r.IntN(33)*r.IntN(2), r.IntN(65)
 		partitions, orders := skewedWords(r, n, s.PartitionBits), skewedWords(r, n, s.OrderBits)
 		s.Each = func(_ context.Context, lo, hi int, _ bool, f func(int32, []uint64, []uint64)) error {
 			for at := lo * batchRows; at < hi*batchRows; at += batchRows {

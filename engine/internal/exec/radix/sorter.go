@@ -73,7 +73,7 @@ func (s *Sorter) SortCodes(rows []Entry, stop func() error) error {
 	return nil
 }
 
-// sort is a step of SortCodes. It only distributes many rows by a digit, and adds the parts to later.
+// sort is a step of SortCodes. It only distributes many rows by a digit, and defers the parts.
 func (s *Sorter) sort(rows []Entry) {
 	if len(rows) <= fewRows {
 		insert(rows)

@@ -168,7 +168,8 @@ func (r *run) logical(v []bool, counts counter) {
 		}
 	}
 	if r.summing {
-		r.sumUp(counts, func(s span) any { return trues.in([]span{s}) }, func(a, b any) any { return a.(int32) + b.(int32) })
+		plus := func(a, b any) any { return a.(int32) + b.(int32) }
+		r.sumUp(counts, func(s span) any { return trues.in([]span{s}) }, plus)
 		return
 	}
 	before, _ := r.carry.before.value.(int32)

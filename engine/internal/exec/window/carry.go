@@ -54,7 +54,8 @@ func (w *Window) setCarries(ctx context.Context, partitions [][]section, workers
 	var needed []*section
 	for _, sections := range partitions {
 		for i := range sections {
-			if s := &sections[i]; slices.ContainsFunc(s.calls, func(k int) bool { return s.isNeeded(&w.node.Calls[k]) }) {
+			s := &sections[i]
+			if slices.ContainsFunc(s.calls, func(k int) bool { return s.isNeeded(&w.node.Calls[k]) }) {
 				s.carries, needed = make([]carry, len(w.node.Calls)), append(needed, s)
 			}
 		}

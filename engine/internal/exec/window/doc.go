@@ -8,8 +8,9 @@
 //     Keys that need more are replaced by their ranks first, as are strings (keys_string.go).
 //   - sort.go sorts these by radix. top.go first drops rows that cannot be among the first, and
 //     ties.go sorts peers.
-//   - Workers take whole partitions, or overlapping parts of a large one (section.go, run.go).
-//     frame.go finds the rows that each row sees.
+//   - Workers take whole partitions, or overlapping parts of a large one (section.go, run.go), with
+//     the totals of the rows before and after them (carry.go). frame.go finds the rows that each
+//     row sees.
 //   - rank.go has the ranking functions. navigation.go finds the row whose value LAG and the like
 //     return.
 //   - slide.go aggregates sliding frames in constant time for each row, and never subtracts, so

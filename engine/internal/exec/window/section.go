@@ -21,7 +21,8 @@ func gallop(limit int, same func(distance int) bool) int {
 func runsOf(sorted []entry) (runs [][]entry) {
 	for len(sorted) > 0 {
 		rest := sorted[min(runRows, len(sorted))-1:]
-		n := len(sorted) - len(rest) + gallop(len(rest), func(d int) bool { return rest[d].Partition == rest[0].Partition })
+		more := gallop(len(rest), func(d int) bool { return rest[d].Partition == rest[0].Partition })
+		n := len(sorted) - len(rest) + more
 		runs, sorted = append(runs, sorted[:n]), sorted[n:]
 	}
 	return runs

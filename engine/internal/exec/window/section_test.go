@@ -45,7 +45,8 @@ func randomColumns(r *rand.Rand, n int) (cols []*vector.Vec) {
 	}
 	orders, most, nulls := 1+r.Int64N(1<<r.IntN(10)), int64(1)<<(2+r.IntN(54)), r.Float64()*float64(r.IntN(2))
 	for row := range n {
-		cols[partitionColumn].Int[row], cols[orderColumn].Int[row] = r.Int64N(1+r.Int64N(6)), r.Int64N(1+r.Int64N(orders))
+		cols[partitionColumn].Int[row] = r.Int64N(1 + r.Int64N(6))
+		cols[orderColumn].Int[row] = r.Int64N(1 + r.Int64N(orders))
 		cols[intColumn].Int[row], cols[floatColumn].Float[row] = r.Int64N(most)-most/2, r.NormFloat64()
 		cols[boolColumn].Bool[row], cols[textColumn].Str[row] = r.IntN(50) > 0, fmt.Sprint(r.IntN(100))
 		for _, v := range cols[intColumn:] {
