@@ -158,7 +158,8 @@ func (w *codeWorker) codes(c *comparer, p, needed int) (high, low []uint64) {
 	clear(low)
 	for k, after := 0, c.code.bits; c.code.bits-after < min(needed, c.code.bits); k++ {
 		f := c.code.fields[k]
-		if after -= f.bits; f.bits == 0 {
+		after -= f.bits
+		if f.bits == 0 {
 			continue
 		}
 		words := w.numbers(c, p, k)
@@ -267,7 +268,8 @@ func (d *fieldDecoder) fill(v *vector.Vec, order []radix.Entry) {
 		return
 	}
 	for i, x := range words {
-		if v.Float[i] = key.WordFloat(uint64(x) ^ 1<<63); x == 0 && !v.IsNull(i) {
+		v.Float[i] = key.WordFloat(uint64(x) ^ 1<<63)
+		if x == 0 && !v.IsNull(i) {
 			p, row := placeOf(order[i])
 			v.Float[i] = d.rows.parts[p].float(d.col, row)
 		}

@@ -125,7 +125,8 @@ func (r *sortedRows) column(ctx context.Context, c *comparer, i, threads int) (s
 func (r *sortedRows) drop(i int) {
 	for k := range r.parts {
 		p := &r.parts[k]
-		if p.arrays[i] = nil; p.vecs != nil {
+		p.arrays[i] = nil
+		if p.vecs != nil {
 			p.vecs[i] = nil
 		}
 		if p.own != nil {

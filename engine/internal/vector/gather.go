@@ -189,7 +189,8 @@ func (c *gatheredColumn) allocate(n int) {
 		c.form.layout = (&Vec{Type: c.Type}).narrowest()
 	}
 	if c.form.layout == column.Plain {
-		if c.Vec = Make(column.String, n); c.form.nulls {
+		c.Vec = Make(column.String, n)
+		if c.form.nulls {
 			c.Vec.Null = uninit.Make[bool](n)
 		}
 		return

@@ -135,7 +135,8 @@ func (s *listResults) fromRuns(r *reader, all valueRuns, out []*vector.Vec, i in
 		if !ok {
 			return false, err
 		}
-		if out[k].Float[i] = lo; a.Func == aggregate.Quantile {
+		out[k].Float[i] = lo
+		if a.Func == aggregate.Quantile {
 			out[k].Float[i] = aggregate.Interpolate(lo, hi, fraction)
 		}
 	}
@@ -168,7 +169,8 @@ func (r *reader) longRuns(list []uint64) ([][]float64, error) {
 		walk := listWalk{a: r.a, entryWords: 1, head: heads[i], count: list[listCount]}
 		var own [][]float64
 		for run := walk.next(math.MaxInt); run != nil; run = walk.next(math.MaxInt) {
-			if own, walk.head = append(own, floatBits(run)), 0; len(own)%1024 == 0 && ctx.Err() != nil {
+			own, walk.head = append(own, floatBits(run)), 0
+			if len(own)%1024 == 0 && ctx.Err() != nil {
 				break
 			}
 		}

@@ -119,7 +119,8 @@ func (r *run) sumUp(counts counter, value func(span) any, plus func(a, b any) an
 		return t
 	}
 	*r.carry = carry{before: totalOf(r.head), plus: plus}
-	if r.carry.after = r.carry.before; r.tail != r.head {
+	r.carry.after = r.carry.before
+	if r.tail != r.head {
 		r.carry.after = totalOf(r.tail)
 	}
 }

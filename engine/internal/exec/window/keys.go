@@ -68,7 +68,8 @@ func (c *coder) fill(k code, batch int, dst []uint64) []uint64 {
 	clear(dst)
 	after := k.bits()
 	for _, f := range k {
-		if after -= f.bits; f.words == nil {
+		after -= f.bits
+		if f.words == nil {
 			break
 		}
 		words := c.field[:len(dst)]

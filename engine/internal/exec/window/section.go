@@ -72,7 +72,8 @@ func (w *Window) sections(sorted []entry) (whole []section, cut [][]section) {
 		if last > 0 {
 			whole = append(whole, wholeSection(rows[:last], all))
 		}
-		if rows = rows[last:]; uncut != nil {
+		rows = rows[last:]
+		if uncut != nil {
 			whole = append(whole, wholeSection(rows, uncut))
 		}
 		if byRows != nil {

@@ -83,7 +83,8 @@ func randomCall(t *testing.T, r *rand.Rand) plan.WindowCall {
 	from := []int64{-plan.Unbounded, -plan.Unbounded, -2, 0, 0, 1}[r.IntN(6)]
 	to := []int64{plan.Unbounded, plan.Unbounded, -2, 0, 0, 1}[r.IntN(6)]
 	frame := plan.Frame{Unit: plan.FrameUnit(r.IntN(2)), From: plan.Bound{Offset: from}}
-	if frame.To.Offset = max(from, to); r.IntN(8) == 0 {
+	frame.To.Offset = max(from, to)
+	if r.IntN(8) == 0 {
 		frame.Exclude = plan.Exclusion(r.IntN(4))
 	}
 	return plan.WindowCall{Agg: aggs[r.IntN(len(aggs))], Frame: frame}
