@@ -3,13 +3,13 @@ package exec
 import (
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/tools/testsize"
@@ -52,23 +52,28 @@ func sortedBy(t *memTable, by ...int) *plan.Sort {
 	return n
 }
 
+func stablySorted(rows [][]column.Value, keys []plan.SortKey) [][]column.Value {
+	sorted := slices.Clone(rows)
+	slices.SortStableFunc(sorted, func(a, b []column.Value) int {
+		for _, k := range keys {
+			i := k.Expr.(*plan.Column).Index
+			if d := a[i].Compare(b[i]); d != 0 && k.Desc {
+				return -d
+			} else if d != 0 {
+				return d
+			}
+		}
+		return 0
+	})
+	return sorted
+}
+
 func TestSortOfRowsThatAreHardToSpread(t *testing.T) {
 	table := sortTable(testsize.Of(3_000, 24_000, 60_000))
 	rows := collect(t, scanAll(table), 1)
 	for _, by := range [][]int{{0, 1}, {-1, -2}, {2}, {-3, 4}, {3}, {-4}, {4}, {-5, 1}, {5, 4}, {-6}, {6}, {6, 0, 4, -4}} {
 		n := sortedBy(table, by...)
-		want := slices.Clone(rows)
-		slices.SortStableFunc(want, func(a, b []column.Value) int {
-			for _, k := range n.Keys {
-				i := k.Expr.(*plan.Column).Index
-				if d := a[i].Compare(b[i]); d != 0 && k.Desc {
-					return -d
-				} else if d != 0 {
-					return d
-				}
-			}
-			return 0
-		})
+		want := stablySorted(rows, n.Keys)
 		for _, threads := range []int{1, 3} {
 			checkRows(t, collect(t, n, threads), want)
 		}
@@ -76,6 +81,84 @@ func TestSortOfRowsThatAreHardToSpread(t *testing.T) {
 		checkRows(t, collect(t, n, 2), want[10:10+n.Limit])
 		n.Limit = minMarkedTop
 		checkRows(t, collect(t, n, 8), want[10:10+n.Limit])
+	}
+}
+
+// TestSortOfKeysOfAnyWidths has keys that end anywhere in a code, or behind it.
+func TestSortOfKeysOfAnyWidths(t *testing.T) {
+	for seed := range uint64(testsize.Of(40, 200, 1000)) {
+		r := rand.New(rand.NewPCG(seed, 13))
+		rows := make([][]column.Value, 1+r.IntN(3000))
+		if seed%20 == 0 { // so that several workers share equal codes
+			rows = make([][]column.Value, 40_000)
+		}
+		var fields []column.Field
+		for c := range 5 {
+			values := someValues(r)
+			fields = append(fields, column.Field{Name: fmt.Sprint("c", c), Type: values[0].Type})
+			for i := range rows {
+				rows[i] = append(rows[i], values[r.IntN(1+r.IntN(len(values)))])
+			}
+		}
+		table, by := newTable(fields, rows, 500+r.IntN(5000)), r.Perm(5)[:1+r.IntN(5)]
+		for k := range by {
+			by[k] ^= -r.IntN(2)
+		}
+		n := sortedBy(table, by...)
+		checkRows(t, collect(t, n, 1+r.IntN(4)), stablySorted(collect(t, scanAll(table), 1), n.Keys))
+	}
+}
+
+// someValues returns a few values of one type, whose words have a random width.
+func someValues(r *rand.Rand) (values []column.Value) {
+	kind, unused := r.IntN(6), max(r.IntN(80)-16, 0)
+	for range 1 + r.IntN(20) {
+		x := int64(r.Uint64()) >> unused
+		values = append(values, []column.Value{
+			column.IntValue(x), column.IntValue(x >> 40), column.IntValue(x>>63 ^ math.MaxInt64),
+			column.FloatValue(float64(x >> 58)), column.BoolValue(x > 0), column.StringValue(fmt.Sprint(x)),
+		}[kind])
+	}
+	if r.IntN(2) == 0 {
+		values[0] = column.Null(values[0].Type)
+	}
+	return values
+}
+
+// TestASortPassesOnLongListsInSmallBatches guards against a second copy of all rows.
+func TestASortPassesOnLongListsInSmallBatches(t *testing.T) {
+	const rows, length = 300, 3000
+	ids, elements := vector.Make(column.Int, rows), vector.Make(column.Int, rows*length)
+	lists := &column.Array{Type: column.String, Layout: column.List, N: rows, Off: make([]int32, rows+1)}
+	for i := range rows {
+		ids.Int[i], lists.Off[i+1] = int64(i*7%rows), int32((i+1)*length)
+		elements.Int[i*length] = ids.Int[i]
+	}
+	lists.Children = []*column.Array{elements.Array()}
+	n := &plan.Sort{Keys: []plan.SortKey{{Expr: &plan.Column{T: column.Int}}}, Limit: -1}
+	s := newSort(n, 4, NewMemory(32<<20))
+	defer s.release()
+	w, _ := s.worker(0)
+	var in vector.Batch
+	in.SetWindow([]*column.Array{ids.Array(), lists}, 0, rows)
+	if err := errors.Join(w.push(&in), s.finish(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+	next := 0
+	err := s.read(t.Context(), 0, 0, func(b *vector.Batch) error {
+		if bytes := b.Nested(1).Weight(); bytes > 2*s.mem.BatchBytes(s.threads) {
+			t.Errorf("a batch of %d rows has %d bytes", b.Len(), bytes)
+		}
+		for _, text := range b.Col(1).Strings() {
+			if !strings.HasPrefix(text, fmt.Sprintf("[%d,", next)) {
+				return fmt.Errorf("row %d is %.20s", next, text)
+			}
+			next++
+		}
+		return nil
+	})
+	if err != nil || next != rows {
+		t.Errorf("%d rows: %v", next, err)
 	}
 }
 
@@ -99,16 +182,16 @@ func TestASortIsLeftSoon(t *testing.T) {
 		}
 		looks := 0
 		run := func(stop func() error) error {
-			c, err := rows.comparer(serially(stop))
+			c, err := rows.comparer(serially(stop), orderBits)
 			if err != nil {
 				return err
 			}
-			order, err := c.entries(serially(stop))
+			order, err := c.entries(stop)
 			if err != nil {
 				return err
 			}
 			looks = 0
-			return c.sort(order, make([]key.Entry, len(order)), wordPlace{}, stop)
+			return c.sort(order, stop)
 		}
 		if err := run(func() error { looks++; return nil }); err != nil || looks < 2 {
 			t.Errorf("by %v: %v after %d looks", by, err, looks)
