@@ -11,10 +11,10 @@ import (
 // Dict never changes, so any number of goroutines may use it.
 type Dict struct {
 	n    int
-	more int        // strings that later dictionaries of the same column may have in addition
-	from *tableSeed // identifies the DictBuilder that gave the codes; may be nil
-	strs []string   // strings by code; nil if off and data are set instead
-	off  []int32    // string i is data[off[i]:off[i+1]]
+	more int      // strings that later dictionaries of the same column may have in addition
+	from *byte    // identifies the DictBuilder that gave the codes; may be nil
+	strs []string // strings by code; nil if off and data are set instead
+	off  []int32  // string i is data[off[i]:off[i+1]]
 	data []byte
 
 	paged []byte // see WithPaged; may be nil
@@ -27,6 +27,9 @@ type Dict struct {
 	ranked   bool  // rank is set from the start, because the dictionary was read from bytes
 	rank     []uint32
 	order    []uint32
+
+	tagOnce sync.Once
+	tags    []int16 // see FindAll
 }
 
 // NewDict returns a dictionary of strs, which must be distinct and less than 2 GiB together. The

@@ -4,8 +4,9 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"unsafe"
 	"weak"
+
+	"github.com/eau2db/eau2/internal/stringhash"
 )
 
 // Limits of a dictionary. Beyond them, strings are stored plain.
@@ -30,10 +31,11 @@ var checkFractions = []float64{3. / 4, 1. / 2}
 // it does not pay off. Chunks that need other strings are then stored plain.
 //
 // Builders look strings up in the shared table without a lock. They take the lock only for strings
-// that they do not find there, once for a whole batch.
+// that they do not find there, once for a whole batch. A large table grows without the lock.
 type DictBuilder struct {
-	limit     int // strings
-	textLimit int // bytes of all strings
+	id        *byte // see Dict.from
+	limit     int   // strings
+	textLimit int   // bytes of all strings
 	full      atomic.Bool
 	noTimes   atomic.Bool // a chunk has strings, and not the numbers of times
 	trial     dictTrial
@@ -47,6 +49,7 @@ type DictBuilder struct {
 	checks    []float64 // limits of the checks to come
 	used      bool      // a chunk has codes
 	unindexed bool      // the slots are empty: see Seed and dictEncoder.newCodes
+	enlarging int       // the number of slots that makeRoom has last begun to enlarge
 	seedRanks []uint32  // the sort ranks of the strings given to Seed; may be nil
 
 	// The first strings came from origin, where they have these ranks.
@@ -61,7 +64,7 @@ func NewDictBuilder(limit int) *DictBuilder {
 		limit = maxDictStrings
 	}
 	return &DictBuilder{
-		limit: limit, textLimit: maxDictText, table: newDictTable(),
+		id: new(byte), limit: limit, textLimit: maxDictText, table: newDictTable(),
 		nextCheck: firstCheck, checks: checkFractions,
 	}
 }
@@ -76,37 +79,38 @@ func (d *DictBuilder) Code(s string) (code uint32, ok bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.used = true
-	b := unsafe.Slice(unsafe.StringData(s), len(s))
-	k := d.table.seed.key(b)
-	code, _, ok = d.code(&k, b)
+	code, _, ok = d.code(s, stringhash.Of(s))
 	return code, ok
 }
 
-// code does the work of Code while the caller holds the lock. added reports whether b was new.
-func (d *DictBuilder) code(k *key, b []byte) (code uint32, added, ok bool) {
+// code does the work of Code while the caller holds the lock. added reports whether s was new.
+func (d *DictBuilder) code(s string, hash uint64) (code uint32, added, ok bool) {
 	if d.unindexed && !d.index() {
 		return 0, false, false
 	}
-	if code, ok = d.table.find(k, b); ok {
+	if code, ok = d.table.find(s, hash); ok {
 		return code, false, true
 	}
-	if !d.accepts(b) {
+	if !d.accepts(s) {
 		return 0, false, false
 	}
 	if d.table.size() == trialStrings && trialStrings > plainFraction*float64(d.rows-batchRows) {
 		d.trial.on.Store(true)
 	}
-	return d.table.add(k, b), true, true
+	if d.mustEnlarge() {
+		d.table.slots = d.table.enlarged()
+	}
+	return d.table.add(s, hash), true, true
 }
 
 // accepts reports whether a new string may be added, which the caller then must do.
-func (d *DictBuilder) accepts(b []byte) bool {
+func (d *DictBuilder) accepts(s string) bool {
 	n := d.table.size()
-	if len(b) > maxDictString || d.full.Load() {
+	if len(s) > maxDictString || d.full.Load() {
 		return false
 	}
-	isLarge := n >= d.limit || len(d.table.text)+len(b) > d.textLimit
-	if isLarge || n == d.nextCheck && !d.pays() || !d.room(len(b)) {
+	isLarge := n >= d.limit || len(d.table.text)+len(s) > d.textLimit
+	if isLarge || n == d.nextCheck && !d.pays() || !d.room(len(s)) {
 		d.full.Store(true)
 		return false
 	}
@@ -123,13 +127,58 @@ func (d *DictBuilder) room(n int) bool {
 		return true
 	}
 	more := 0
-	if !d.unindexed {
-		more = d.table.growth()
+	if d.mustEnlarge() {
+		more = slotBytes * d.table.nextSlots()
 	}
-	if c := cap(d.table.text); len(d.table.text)+n > c {
-		more += c + n
+	if c := cap(d.table.text); len(d.table.text)+n >= c {
+		more += c + n + textPadding
 	}
 	return more == 0 || d.grow(int64(more)) == nil
+}
+
+// mustEnlarge reports whether the next string needs more slots at once.
+func (d *DictBuilder) mustEnlarge() bool {
+	if d.enlarging == len(d.table.slots) {
+		return 8*d.table.size() > 7*len(d.table.slots)
+	}
+	return !d.unindexed && d.table.isCrowded(1)
+}
+
+// makeRoom gives a large table more slots if some more strings would crowd it. The caller holds the
+// lock. makeRoom releases that meanwhile, so that others go on adding strings to the old slots.
+func (d *DictBuilder) makeRoom(more int) {
+	t := d.table
+	isDue := len(t.slots) >= stringhash.CachedSlots && t.isCrowded(more) && !d.full.Load()
+	if !isDue || d.enlarging == len(t.slots) || d.unindexed {
+		return
+	}
+	if d.grow != nil && d.grow(int64(slotBytes*t.nextSlots())) != nil {
+		d.full.Store(true)
+		return
+	}
+	d.enlarging = len(t.slots)
+	d.mu.Unlock()
+	slots := t.enlarged()
+	d.mu.Lock()
+	d.replaceSlots(t, slots)
+}
+
+// replaceSlots gives the table more slots, which have the strings of t, an earlier copy. It drops
+// them if others have filled the old slots meanwhile, and could not wait. The caller holds the
+// lock, which is released while many later strings are added.
+func (d *DictBuilder) replaceSlots(t dictTable, slots stringhash.Slots) {
+	for len(d.table.slots) == len(t.slots) {
+		first := t.size()
+		t = d.table
+		if t.size()-first <= batchRows {
+			t.index(slots, first)
+			d.table.slots = slots
+			return
+		}
+		d.mu.Unlock()
+		t.index(slots, first)
+		d.mu.Lock()
+	}
 }
 
 // pays checks, at nextCheck strings, whether the dictionary should accept more.
@@ -178,7 +227,7 @@ func (d *DictBuilder) dict(off func([]int32) []int32, text func([]byte) []byte) 
 		return nil
 	}
 	dict := newTextDict(off(d.table.off), text(d.table.text))
-	dict.from = d.table.seed
+	dict.from = d.id
 	if len(d.seedRanks) == dict.n {
 		dict.rank, dict.ranked = d.seedRanks, true
 	}

@@ -1,7 +1,10 @@
 package column
 
-// batchRows is the number of strings that are looked up together. Their cache misses overlap, and
-// their keys fit in the first-level cache.
+import (
+	"github.com/eau2db/eau2/internal/stringhash"
+)
+
+// batchRows is the number of strings that a dictEncoder takes at a time.
 const batchRows = 512
 
 // dictEncoder finds the codes for the strings of one Builder.
@@ -14,21 +17,21 @@ type dictEncoder struct {
 	short   *shortCache // nil until it is used
 	hasLong bool        // some string is too long for it
 
-	keys []key
-	miss []int32
 	seen []byte // scratch for used
 }
 
 // code returns the code of b. ok is false if b is new and the dictionary does not accept it.
 func (c *dictEncoder) code(b []byte) (code uint32, ok bool) {
 	c.rows++
-	k := c.table.seed.key(b)
-	if code, ok = c.table.find(&k, b); ok {
+	s := stringOf(b)
+	hash := stringhash.Of(s)
+	if code, ok = c.table.find(s, hash); ok {
 		return code, true
 	}
 	c.lock()
 	defer c.unlock()
-	code, added, ok := c.dict.code(&k, b)
+	c.dict.makeRoom(1)
+	code, added, ok := c.dict.code(s, hash)
 	if added {
 		c.added++
 	}
@@ -48,24 +51,22 @@ func (c *dictEncoder) unlock() {
 
 // codes sets dst to the codes of the strings text[start[i]:end[i]], which are at most batchRows. It
 // returns false if one of them is new and the dictionary does not accept it.
-//
-// Each step is a loop of its own without dependencies between rows, so that the processor handles
-// the cache misses of many rows at once.
 func (c *dictEncoder) codes(dst []uint32, text []byte, start, end []uint32) bool {
 	n := c.shortCodes(dst, text, start, end)
-	dst, start, end = dst[n:], start[n:], end[n:]
-	if len(c.keys) < len(dst) { // allocated as needed: with many columns, few rows come at a time
-		c.keys = make([]key, len(dst))
-		c.miss = make([]int32, len(dst))
+	if n == len(dst) {
+		return true
 	}
-	c.rows += len(dst)
-	keys := c.keys[:len(dst)]
-	long := c.table.seed.keys(keys, text, start, end)
-	miss := c.table.probe(dst, keys, c.miss)
-	if long {
-		miss = c.table.verify(dst, text, start, end, miss)
+	c.rows += len(dst) - n
+	var b stringhash.Batch
+	var rows [stringhash.BatchSize]uint8
+	for ; n < len(dst); n += stringhash.BatchSize {
+		part := dst[n:min(n+stringhash.BatchSize, len(dst))]
+		miss := c.table.lookUp(part, &b, text, start[n:], end[n:], rows[:0])
+		if len(miss) > 0 && !c.resolve(miss, part, &b, text, start[n:], end[n:]) {
+			return false
+		}
 	}
-	return len(miss) == 0 || c.resolve(miss, dst, text, start, end)
+	return true
 }
 
 // newCodes is codes for distinct strings. They also differ from some others, whose codes the caller
@@ -80,33 +81,25 @@ func (c *dictEncoder) newCodes(dst []uint32, text []byte, start, end []uint32, k
 	defer c.unlock()
 	d.unindexed, d.rows = true, d.rows+int64(len(dst))
 	for i := range dst {
-		if !d.accepts(text[start[i]:end[i]]) {
+		if !d.accepts(stringOf(text[start[i]:end[i]])) {
 			return false
 		}
-		dst[i] = d.table.addText(text[start[i]:end[i]])
+		dst[i] = d.table.addText(stringOf(text[start[i]:end[i]]))
 		c.added++
 	}
 	return true
 }
 
-// resolve finds the codes of the rows in miss, whose strings were not in their first slots. It
-// takes the lock only for strings that it does not find without.
-func (c *dictEncoder) resolve(miss []int32, dst []uint32, text []byte, start, end []uint32) bool {
-	left := miss[:0]
-	for _, i := range miss {
-		code, ok := c.table.find(&c.keys[i], text[start[i]:end[i]])
-		dst[i] = code
-		if !ok {
-			left = append(left, i)
-		}
-	}
-	if len(left) == 0 {
-		return true
-	}
+// resolve finds the codes of the rows that lookUp has missed.
+func (c *dictEncoder) resolve(miss []uint8, dst []uint32, b *stringhash.Batch, text []byte, start, end []uint32) bool {
 	c.lock()
 	defer c.unlock()
-	for _, i := range left {
-		code, added, ok := c.dict.code(&c.keys[i], text[start[i]:end[i]])
+	c.dict.makeRoom(len(miss))
+	if slots := c.dict.table.slots; len(slots) != len(c.table.slots) {
+		slots.Prefetch(b.Hashes[:len(dst)])
+	}
+	for _, i := range miss {
+		code, added, ok := c.dict.code(stringOf(text[start[i]:end[i]]), b.Hashes[i])
 		if !ok {
 			return false
 		}

@@ -2,9 +2,9 @@ package column
 
 import (
 	"math"
-	"unsafe"
 
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/stringhash"
 )
 
 // NoCode stands for a string that a merged dictionary does not hold.
@@ -30,15 +30,17 @@ func (m *DictMerger) Add(d *Dict) (codes []uint32) {
 	codes = make([]uint32, d.Len())
 	for i := range codes {
 		s := d.Value(uint32(i))
-		b := unsafe.Slice(unsafe.StringData(s), len(s))
-		k := m.table.seed.key(b)
-		code, ok := m.table.find(&k, b)
+		hash := stringhash.Of(s)
+		code, ok := m.table.find(s, hash)
 		switch {
 		case ok:
-		case m.table.size() >= m.limit || len(m.table.text)+len(b) > m.textLimit:
+		case m.table.size() >= m.limit || len(m.table.text)+len(s) > m.textLimit:
 			code = NoCode
 		default:
-			code = m.table.add(&k, b)
+			if m.table.isCrowded(1) {
+				m.table.slots = m.table.enlarged()
+			}
+			code = m.table.add(s, hash)
 		}
 		codes[i] = code
 	}

@@ -1,109 +1,73 @@
 package column
 
 import (
-	"encoding/binary"
-	"sync/atomic"
 	"unsafe"
+
+	"github.com/eau2db/eau2/internal/stringhash"
 )
 
-// keys sets dst to the keys of the strings text[start[i]:end[i]]. It reports whether one of them is
-// longer than maxKeyText bytes.
-func (s *tableSeed) keys(dst []key, text []byte, start, end []uint32) (long bool) {
+// hashAll sets hashes to those of the strings text[start[i]:end[i]].
+func hashAll(hashes []uint64, text []byte, start, end []uint32) {
 	base := unsafe.Pointer(unsafe.SliceData(text))
-	start, end = start[:len(dst)], end[:len(dst)]
-	for i := range dst {
+	start, end = start[:len(hashes)], end[:len(hashes)]
+	for i := range hashes {
 		lo, hi := int(start[i]), int(end[i])
-		n := hi - lo
-		k := &dst[i]
-		if uint(n) > maxKeyText || hi < 8 || hi > len(text) || lo+8 > len(text) {
-			*k = s.key(text[lo:hi])
-			long = long || n > maxKeyText
+		if n := hi - lo; uint(n) <= stringhash.MaxShort && 8 <= hi && hi <= len(text) {
+			first, last := stringhash.Words(base, hi, n)
+			hashes[i] = stringhash.OfWords(first, last, n)
+		} else {
+			hashes[i] = stringhash.Of(stringOf(text[lo:hi]))
+		}
+	}
+}
+
+// lookUp sets dst to the codes of up to stringhash.BatchSize strings, and b to their hashes. It
+// returns the rows that it has not found, in the memory of miss.
+func (t *dictTable) lookUp(dst []uint32, b *stringhash.Batch, text []byte, start, end []uint32, miss []uint8) []uint8 {
+	hashAll(b.Hashes[:len(dst)], text, start, end)
+	t.slots.ProbeAll(b, len(dst))
+	if len(t.slots) > stringhash.CachedSlots {
+		t.prefetch(b.Found[:len(dst)])
+	}
+	base, own := unsafe.Pointer(unsafe.SliceData(text)), unsafe.Pointer(unsafe.SliceData(t.text))
+	off, start, end := t.off, start[:len(dst)], end[:len(dst)]
+	for i, slot := range b.Found[:len(dst)] {
+		code := int(stringhash.Number(slot))
+		if dst[i] = uint32(code); code+1 >= len(off) {
+			miss = append(miss, uint8(i))
 			continue
 		}
-		// The eight bytes from lo and the eight before hi are in text, whatever the length.
-		k.lo = load8(base, lo) & (^uint64(0) >> (64 - 8*uint(min(n, 8))))
-		k.hi = load8(base, hi-8)
-		if n <= 8 {
-			k.hi = 0
+		lo, hi, from, to := int(start[i]), int(end[i]), int(off[code]), int(off[code+1])
+		if n := hi - lo; n == to-from && n <= stringhash.MaxShort && hi >= 8 {
+			first, last := stringhash.Words(base, hi, n)
+			ownFirst, ownLast := stringhash.Words(own, to, n)
+			if (first^ownFirst)|(last^ownLast) == 0 {
+				continue
+			}
 		}
-		k.n = uint32(n) + 1
-		k.h = s.hash(k.lo, k.hi, k.n)
-	}
-	return long
-}
-
-func load8(base unsafe.Pointer, at int) uint64 {
-	return binary.LittleEndian.Uint64((*[8]byte)(unsafe.Add(base, at))[:])
-}
-
-// probe looks for each key in its first two slots. It sets dst to the codes and returns the rows
-// that need the slow path, in the memory of miss.
-func (t *dictTable) probe(dst []uint32, keys []key, miss []int32) []int32 {
-	slots, mask := t.slots, t.mask
-	if len(slots) > prefetchThreshold {
-		prefetchSlots(slots, mask, keys)
-	}
-	n := 0
-	dst, miss = dst[:len(keys)], miss[:len(keys)]
-	for i := range keys {
-		k := &keys[i]
-		code, diff := slots[k.h&mask].match(k)
-		next, nextDiff := slots[(k.h+1)&mask].match(k)
-		if diff != 0 {
-			code = next
-		}
-		dst[i] = code - 1
-		miss[n] = int32(i)
-		if diff != 0 && nextDiff != 0 {
-			n++
-		}
-	}
-	return miss[:n]
-}
-
-// verify compares the strings that are longer than their keys with the text of their codes. miss
-// holds the rows that were not found; verify appends the rows whose text differs.
-func (t *dictTable) verify(dst []uint32, text []byte, start, end []uint32, miss []int32) []int32 {
-	prefetchText(t.off, t.text, dst)
-	left := miss
-	for i, code := range dst {
-		if len(left) > 0 && left[0] == int32(i) {
-			left = left[1:]
-			continue
-		}
-		if b := text[start[i]:end[i]]; len(b) > maxKeyText && !t.same(code, b) {
-			miss = append(miss, int32(i))
+		if string(text[lo:hi]) != string(t.text[from:to]) {
+			miss = append(miss, uint8(i))
 		}
 	}
 	return miss
 }
 
-// prefetchThreshold is the number of slots beyond which a table does not stay in the caches next
-// to the processor.
-const prefetchThreshold = 1 << 14
-
-// prefetchSlots prefetches the slots where keys will be searched. Its loop is so short that about
-// fifty reads are in flight at once, against seven in the loop that compares. It saves time, even
-// though every slot is read twice.
+// prefetch loads the offsets of the strings in some slots, and then both ends of their text. Each
+// loop is so short that many cache misses overlap.
 //
 //go:noinline
-func prefetchSlots(slots []slot, mask uint32, keys []key) (sum uint64) {
-	for i := range keys {
-		sum += atomic.LoadUint64(&slots[keys[i].h&mask].meta)
+func (t *dictTable) prefetch(found []uint64) (sum byte) {
+	if len(t.text) == 0 {
+		return 0
 	}
-	return sum
-}
-
-// prefetchText does the same for the strings of codes.
-//
-//go:noinline
-func prefetchText(off []int32, text []byte, codes []uint32) (sum uint64) {
-	for _, code := range codes {
-		if int(code) < len(off) {
-			if at := int(off[code]); at < len(text) {
-				sum += uint64(text[at])
-			}
-		}
+	var from, to [stringhash.BatchSize]int32
+	off, text := t.off, t.text
+	for i, slot := range found {
+		code := min(int(stringhash.Number(slot)), len(off)-2)
+		from[uint8(i)], to[uint8(i)] = off[code], off[code+1]
+	}
+	for i := range found {
+		sum += text[min(int(from[uint8(i)]), len(text)-1)] + text[max(to[uint8(i)]-1, 0)]
 	}
 	return sum
 }

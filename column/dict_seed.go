@@ -3,7 +3,6 @@ package column
 import (
 	"math/bits"
 	"slices"
-	"unsafe"
 	"weak"
 )
 
@@ -22,7 +21,7 @@ func (d *DictBuilder) Seed(from *Dict, unused []byte) (codes []uint32) {
 		return nil
 	}
 	codes = make([]uint32, from.Len())
-	ownOff, ownText := make([]int32, 1, len(off)), make([]byte, 0, len(text))
+	ownOff, ownText := make([]int32, 1, len(off)), newDictText(len(text)+1)
 	copied := off[0] // the text before it is in ownText, or unused
 	for c := range codes {
 		if c/8 < len(unused) && unused[c/8]>>(c%8)&1 != 0 {
@@ -101,14 +100,11 @@ func denseRanks(ranks []uint32) []uint32 {
 func (d *DictBuilder) index() bool {
 	t := &d.table
 	slots := max(len(t.slots), 1<<bits.Len(uint(2*t.size())))
-	if d.full.Load() || d.grow != nil && d.grow(int64(slots)*int64(unsafe.Sizeof(slot{}))) != nil {
+	if d.full.Load() || d.grow != nil && d.grow(int64(slotBytes*slots)) != nil {
 		d.full.Store(true)
 		return false
 	}
-	t.slots, t.mask, d.unindexed = MakeHuge[slot](slots), uint32(slots-1), false
-	for code := range t.size() {
-		k := t.seed.key(t.text[t.off[code]:t.off[code+1]])
-		t.put(k.lo, k.hi, uint64(code+1)<<32|uint64(k.n))
-	}
+	t.slots, d.unindexed = MakeHuge[uint64](slots), false
+	t.index(t.slots, 0)
 	return true
 }

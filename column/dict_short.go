@@ -1,9 +1,12 @@
 package column
 
-import "unsafe"
+import (
+	"encoding/binary"
+	"unsafe"
+)
 
 // Flags, states and countries are strings of a few bytes, with few distinct values. Such a string
-// fits in a word, so a cache finds its code without the keys and probes of a dictTable.
+// fits in a word, so a cache finds its code without the hashes and probes of a dictTable.
 
 const (
 	longestShort   = 7
@@ -68,6 +71,10 @@ func (s *shortCache) find(dst []uint32, text []byte, start, end []uint32) int {
 
 func shortKey(text unsafe.Pointer, at, length uint32) uint64 {
 	return load8(text, int(at))&(1<<(8*length&63)-1) | uint64(length+1)<<56
+}
+
+func load8(base unsafe.Pointer, at int) uint64 {
+	return binary.LittleEndian.Uint64((*[8]byte)(unsafe.Add(base, at))[:])
 }
 
 func (s *shortCache) slot(key uint64) *shortSlot {

@@ -1,106 +1,43 @@
 package column
 
 import (
-	"encoding/binary"
-	"hash/maphash"
 	"math/bits"
-	"math/rand/v2"
-	"sync/atomic"
 	"unsafe"
+
+	"github.com/eau2db/eau2/internal/stringhash"
 )
 
-// key stands for a string in a dictTable. A key holds a string of up to 16 bytes whole: lo has the
-// first eight bytes, and hi the last eight of a string of more than eight. For a longer string, lo
-// is a hash and hi has the first eight bytes. n is the length plus one, so that no key is zero.
-type key struct {
-	lo, hi uint64
-	n      uint32
-	h      uint32 // place in the table, before masking; always even
-}
-
-const maxKeyText = 16 // length of the longest string that a key holds whole
-
-// slot is an entry of a dictTable: a key and its code. It is free while the upper half of meta is
-// zero. All words are read and written atomically, meta written last and read first, so that a
-// reader needs no lock.
-type slot struct {
-	lo, hi uint64
-	meta   uint64 // upper half: the code plus one; lower half: n of the key
-	_      uint64 // padding: the first two slots of a key share a cache line
-}
-
-// dictTable is an open-addressing hash table from strings to codes, at most half full. One
-// goroutine at a time adds to it while it holds a lock. Any number of others look strings up in
-// copies of the table, which they took while they held the lock. A copy may lack later strings, in
-// part or entirely, but what it returns is never wrong.
+// dictTable has distinct strings by their codes, and a hash table of them. One goroutine at a time
+// adds to it while it holds a lock. Any number of others look strings up in copies of the table,
+// which they took while they held the lock. A copy may lack later strings, but what it returns is
+// never wrong.
 type dictTable struct {
-	slots []slot
-	mask  uint32
+	slots stringhash.Slots
 	off   []int32 // string i is text[off[i]:off[i+1]]
-	text  []byte
-	seed  *tableSeed
+	text  []byte  // from newDictText
 }
 
-// tableSeed makes the hashes of each dictionary different, so that no input causes collisions in
-// all of them.
-type tableSeed struct {
-	lo, hi uint64
-	long   maphash.Seed
-}
+const (
+	firstSlots = 64
+	slotBytes  = 8
+	// sparseSlots is the number of slots up to which few are used, so that hardly any collide.
+	sparseSlots = 1 << 12
+	textPadding = 8
+	// leastHugeTable is the number of bytes from which a part of a table lies in huge pages.
+	leastHugeTable = 1 << 20
+)
 
 func newDictTable() dictTable {
-	const slots = 16
-	seed := &tableSeed{lo: rand.Uint64(), hi: rand.Uint64(), long: maphash.MakeSeed()}
-	return dictTable{slots: make([]slot, slots), mask: slots - 1, off: []int32{0}, seed: seed}
+	return dictTable{slots: make(stringhash.Slots, firstSlots), off: []int32{0}}
 }
 
-// key returns the key of b.
-func (s *tableSeed) key(b []byte) key {
-	n := len(b)
-	k := key{n: uint32(n) + 1}
-	switch {
-	case n > maxKeyText:
-		k.lo, k.hi = maphash.Bytes(s.long, b), binary.LittleEndian.Uint64(b)
-	case n >= 8:
-		k.lo = binary.LittleEndian.Uint64(b)
-		if n > 8 {
-			k.hi = binary.LittleEndian.Uint64(b[n-8:])
-		}
-	case n >= 4:
-		k.lo = uint64(binary.LittleEndian.Uint32(b)) | uint64(binary.LittleEndian.Uint32(b[n-4:]))<<(8*n-32)
-	case n > 0:
-		k.lo = uint64(b[0]) | uint64(b[n/2])<<(8*(n/2)) | uint64(b[n-1])<<(8*(n-1))
-	}
-	k.h = s.hash(k.lo, k.hi, k.n)
-	return k
+// newDictText returns an empty text with a capacity of n bytes. The padding before it lets
+// stringhash.Words read any of its strings.
+func newDictText(n int) []byte {
+	return makeHuge[byte](textPadding+max(n, 1), leastHugeTable)[textPadding:textPadding]
 }
 
-// hash returns the hash of a key: the folded product of its words, as in wyhash.
-func (s *tableSeed) hash(lo, hi uint64, n uint32) uint32 {
-	a, b := bits.Mul64(lo^s.lo, hi^s.hi^uint64(n)*0x9e3779b97f4a7c15)
-	return uint32(a^b) &^ 1
-}
-
-// find returns the code of the string b, whose key is k.
-func (t *dictTable) find(k *key, b []byte) (code uint32, ok bool) {
-	for i := k.h & t.mask; ; i = (i + 1) & t.mask {
-		code, diff := t.slots[i].match(k)
-		if code == 0 {
-			return 0, false
-		}
-		if diff == 0 && t.same(code-1, b) {
-			return code - 1, true
-		}
-	}
-}
-
-// match returns the slot's code plus one, or 0 if the slot is free, and a difference that is 0 if
-// the slot has the key k.
-func (s *slot) match(k *key) (code uint32, diff uint64) {
-	meta := atomic.LoadUint64(&s.meta)
-	return uint32(meta >> 32),
-		(atomic.LoadUint64(&s.lo) ^ k.lo) | (atomic.LoadUint64(&s.hi) ^ k.hi) | uint64(uint32(meta)^k.n)
-}
+func stringOf(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
 // size returns the number of strings.
 func (t *dictTable) size() int { return len(t.off) - 1 }
@@ -108,69 +45,74 @@ func (t *dictTable) size() int { return len(t.off) - 1 }
 // str returns the string of a code. It shares the table's memory.
 func (t *dictTable) str(code uint32) string { return text(t.text, t.off[code], t.off[code+1]) }
 
-// same reports whether b is the string of code, given that their keys are equal. It returns false
-// for a code that is newer than this copy of the table; the caller then asks again with the lock
-// held.
-func (t *dictTable) same(code uint32, b []byte) bool {
-	return len(b) <= maxKeyText || int(code) < t.size() && t.str(code) == string(b)
+// find returns the code of a string with a hash.
+func (t *dictTable) find(s string, hash uint64) (code uint32, ok bool) {
+	for at := t.slots.Home(hash); ; at++ {
+		var slot uint64
+		if slot, at = t.slots.Probe(at, hash); slot == 0 {
+			return 0, false
+		}
+		if code = stringhash.Number(slot); int(code) < t.size() && t.str(code) == s {
+			return code, true
+		}
+	}
 }
 
-// add adds the string b, which the table must not hold yet, and returns its code.
-func (t *dictTable) add(k *key, b []byte) (code uint32) {
-	code = t.addText(b)
-	if 2*t.size() > len(t.slots) {
-		t.grow()
-	}
-	t.put(k.lo, k.hi, uint64(code+1)<<32|uint64(k.n))
+// add adds a string that the table lacks, and returns its code. There must be a slot to spare.
+func (t *dictTable) add(s string, hash uint64) (code uint32) {
+	code = t.addText(s)
+	t.slots.Add(stringhash.Slot(hash, code))
 	return code
 }
 
 // addText is add without a slot.
-func (t *dictTable) addText(b []byte) (code uint32) {
+func (t *dictTable) addText(s string) (code uint32) {
 	code = uint32(t.size())
-	if need := len(t.text) + len(b); need > cap(t.text) { // append would copy a large text five times
-		t.text = append(MakeHuge[byte](1 << bits.Len(uint(need-1)))[:0], t.text...)
+	if need := len(t.text) + len(s); need >= cap(t.text) { // append would copy a large text five times
+		t.text = append(newDictText(1<<bits.Len(uint(need+textPadding))-textPadding), t.text...)
 	}
-	t.text = append(t.text, b...)
+	if n := len(t.off); n == cap(t.off) {
+		t.off = append(makeHuge[int32](2*n, leastHugeTable)[:0], t.off...)
+	}
+	t.text = append(t.text, s...)
 	t.off = append(t.off, int32(len(t.text)))
 	return code
 }
 
-func (t *dictTable) put(lo, hi, meta uint64) {
-	i := t.seed.hash(lo, hi, uint32(meta)) & t.mask
-	for t.slots[i].meta != 0 {
-		i = (i + 1) & t.mask
+// isCrowded reports whether the table should have more slots for some more strings.
+func (t *dictTable) isCrowded(more int) bool {
+	if len(t.slots) < sparseSlots {
+		return 8*(t.size()+more) > len(t.slots)
 	}
-	s := &t.slots[i]
-	atomic.StoreUint64(&s.lo, lo)
-	atomic.StoreUint64(&s.hi, hi)
-	atomic.StoreUint64(&s.meta, meta)
-}
-
-// growth returns the number of bytes that the table itself must grow by to take one more string.
-func (t *dictTable) growth() int {
-	if 2*(t.size()+1) <= len(t.slots) {
-		return 0
-	}
-	return t.nextSlots() * int(unsafe.Sizeof(slot{}))
+	return 2*(t.size()+more) > len(t.slots)
 }
 
 // nextSlots returns the size of the next table. Small ones grow faster.
 func (t *dictTable) nextSlots() int {
-	if len(t.slots) >= 1<<18 {
+	if len(t.slots) >= 1<<20 {
 		return 2 * len(t.slots)
 	}
 	return 4 * len(t.slots)
 }
 
-// grow moves the entries to a larger table. Readers keep the old one.
-func (t *dictTable) grow() {
-	old := t.slots
-	t.slots = MakeHuge[slot](t.nextSlots())
-	t.mask = uint32(len(t.slots) - 1)
-	for i := range old {
-		if s := &old[i]; s.meta != 0 {
-			t.put(s.lo, s.hi, s.meta)
+// enlarged returns more slots for the strings of t. Readers keep the old ones.
+func (t *dictTable) enlarged() stringhash.Slots {
+	slots := stringhash.Slots(makeHuge[uint64](t.nextSlots(), leastHugeTable))
+	slots.Fill(t.slots, uint32(t.size()))
+	return slots
+}
+
+// index adds the strings from a code on to some slots.
+func (t *dictTable) index(slots stringhash.Slots, first int) {
+	var buf [stringhash.BatchSize]uint64
+	for ; first < t.size(); first += len(buf) {
+		hashes := buf[:min(len(buf), t.size()-first)]
+		for i := range hashes {
+			hashes[i] = stringhash.Of(t.str(uint32(first + i)))
+		}
+		slots.Prefetch(hashes)
+		for i, hash := range hashes {
+			slots.Add(stringhash.Slot(hash, uint32(first+i)))
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package column
 
 import (
+	"bytes"
 	"encoding/binary"
 	"math"
 	"math/bits"
@@ -99,13 +100,14 @@ func (b *Builder) describe(stats *Stats, table *dictTable) (top int) {
 	e := extremes{data: table.text}
 	e.start(table.off[b.codes[0]], table.off[b.codes[0]+1])
 	seen := b.dictEncoder.used(b.codes, table.size())
-	for i, s := range seen {
-		if s != 0 {
-			top = i
-			stats.Distinct++
-		}
+	distinct := bytes.Count(seen, []byte{1})
+	stats.Distinct += int64(distinct)
+	top = bytes.LastIndexByte(seen, 1)
+	if 8*distinct < len(seen) {
+		e.scan(table.off, seen, nil)
+	} else { // a branch on seen would often be mispredicted
+		e.scan(table.off, nil, func(code int) bool { return seen[code] == 0 })
 	}
-	e.scan(table.off, seen, nil)
 	e.store(stats)
 	coded := func(c int) string { return text(table.text, table.off[c], table.off[c+1]) }
 	stats.Times = b.noteTimes(func(i int) string { return coded(int(b.codes[i])) }, func(yield func(string)) {

@@ -17,7 +17,7 @@ type Set struct {
 	exprs  []*eval.Evaluator
 	memory column.Budget
 	what   string
-	ids    map[string]uint64
+	ids    vector.Interner
 	// A key has a word for each expression, and then their NULLs, 63 in a word. If it has only
 	// small numbers, these are side by side in one word instead.
 	wide, narrow wordTable
@@ -39,7 +39,7 @@ func NewSet(exprs []plan.Expr, memory column.Budget, what string) *Set {
 	if exprs == nil {
 		return nil
 	}
-	s := &Set{memory: memory, what: what, ids: map[string]uint64{}}
+	s := &Set{memory: memory, what: what}
 	s.wide.words, s.narrow.words = make([][]uint64, len(exprs)+len(exprs)/63+1), make([][]uint64, 1)
 	for _, e := range exprs {
 		s.exprs = append(s.exprs, eval.New(e))
@@ -119,10 +119,11 @@ func (s *Set) encode(dst []uint64, v *vector.Vec) error {
 		if v.IsNull(i) {
 			continue
 		}
-		if dst[i] = s.ids[text]; dst[i] == 0 {
-			dst[i], bytes = uint64(len(s.ids))|1<<63, bytes+len(text)+48
-			s.ids[strings.Clone(text)] = dst[i]
+		id, isNew := s.ids.Code(text)
+		if isNew {
+			s.ids.Strings[id], bytes = strings.Clone(text), bytes+len(text)+48
 		}
+		dst[i] = uint64(id) | 1<<63
 	}
 	return s.memory.Grow(int64(bytes), s.what)
 }
