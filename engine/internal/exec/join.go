@@ -28,6 +28,7 @@ func (q *query) join(n *plan.Join, s sink) error {
 		j.Reserved = q.opt.Inputs[x].InMemory()
 	}
 	j.IsPartition = q.disk != nil && (q.depth(n) > 0 || q.isPass(n))
+	j.Reader = exprsOf(s)
 	if kept != nil {
 		if kept.join != nil {
 			j.Inherit(kept.join)
@@ -56,6 +57,21 @@ func (q *query) join(n *plan.Join, s sink) error {
 	}
 	j.Interleave = ordered
 	return q.probe(n, j, s, stays, memory)
+}
+
+// exprsOf returns the expressions by which s reads its rows, or nil if it may read any column.
+func exprsOf(s sink) []plan.Expr {
+	switch s := s.(type) {
+	case *observedSink:
+		return exprsOf(s.sink)
+	case *projectSink:
+		return append([]plan.Expr{}, s.exprs...)
+	case *groupBy:
+		return exprsOf(*s)
+	case groupBy:
+		return append([]plan.Expr{}, plan.Exprs(s.Node())...)
+	}
+	return nil
 }
 
 // probe runs the probe side of n through j, and then adds the build rows that are part of the

@@ -197,3 +197,25 @@ func naiveJoin(n *plan.Join, left, right [][]column.Value) (rows [][]column.Valu
 	}
 	return rows, nil
 }
+
+// A large join does not keep the strings that only its index reads.
+func TestALargeJoinKeepsTheKeysThatAreRead(t *testing.T) {
+	fields, rows := joinFields[:2], make([][]column.Value, 1<<18+1)
+	for i := range rows {
+		rows[i] = []column.Value{column.IntValue(int64(i)), column.StringValue(fmt.Sprint("s", i))}
+	}
+	some := [][]column.Value{rows[7], rows[len(rows)-1]}
+	many, few := newTable(fields, rows, 1<<16), newTable(fields, some, 2)
+	col := func(i int) plan.Expr { return &plan.Column{Index: i, Name: "c", T: fields[i%2].Type} }
+	for _, buildLeft := range []bool{false, true} {
+		n := &plan.Join{Left: scanAll(few), Right: scanAll(many), On: plan.Operator("=", col(1), col(3))}
+		first := 2 // of the build side
+		if buildLeft {
+			n.BuildLeft, n.Left, n.Right, first = true, n.Right, n.Left, 0
+		}
+		for read := range 2 {
+			got := collect(t, &plan.Project{Input: n, Exprs: []plan.Expr{col(first + read)}, Names: []string{"c"}}, 2)
+			checkRows(t, got, [][]column.Value{some[0][read:][:1], some[1][read:][:1]})
+		}
+	}
+}

@@ -162,7 +162,7 @@ func (s *scan) idleReader(ctx context.Context) (r *chunkReader) {
 		}
 		if c, ok := c.(contract.RangeCursor); ok {
 			c.ExpectChunks(s.node.ChunkList())
-			if s.copiesAll() {
+			if s.lends != lendAll && s.filter == nil { // all strings go to new memory
 				c.ExpectCopies()
 			}
 		}

@@ -42,6 +42,9 @@ func (a *Aggregation) SetOverflow(o Overflow, mayDivert bool) {
 	}
 }
 
+// Node returns the node of the plan.
+func (a *Aggregation) Node() *plan.Aggregate { return a.node }
+
 // ComputedStrings returns the keys that are strings, but no columns of the input.
 func (a *Aggregation) ComputedStrings() (keys []plan.Expr) {
 	for _, i := range a.keys {

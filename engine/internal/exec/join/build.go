@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/system/task"
@@ -16,7 +17,8 @@ import (
 // builder stores the build rows of one worker.
 type builder struct {
 	batches []*vector.Batch
-	narrow  int64 // the sum of their vector.NarrowBytes
+	current *vector.Batch // the batch in the survey
+	narrow  int64         // the sum of their vector.NarrowBytes
 	enc     key.Encoder
 	memory  key.Account
 	room    *vector.Room // memory for strings in the keys
@@ -33,9 +35,10 @@ func (j *Join) Build(w int, b *vector.Batch) error {
 		return err
 	}
 	k.batches = append(k.batches, d)
-	if j.survey == nil {
+	if j.survey == nil || j.surveysLast {
 		return nil
 	}
+	k.current = d
 	err := k.room.Run(d)
 	if err != nil {
 		k.batches = k.batches[:len(k.batches)-1]
@@ -50,9 +53,29 @@ func (j *Join) TakeRows() []*vector.Batch {
 	return all
 }
 
-// surveyKeys adds b, the last batch of k or a part of it, to the survey.
+// surveyAll adds all build batches to the survey. They have n rows.
+func (j *Join) surveyAll(ctx context.Context, all []*vector.Batch, n int) error {
+	build, probe := Sides(j.node)
+	sameDict := make([]bool, len(j.buildKeys.exprs))
+	for i, e := range j.buildKeys.exprs {
+		from, fromCol := plan.ScanOf(build, e)
+		if to, toCol := plan.ScanOf(probe, j.probeKeys.exprs[i]); from != nil && to != nil {
+			sameDict[i] = from.Table.Name() == to.Table.Name() && from.Cols[fromCol] == to.Cols[toCol]
+		}
+	}
+	j.survey.Expect(n, sameDict)
+	return task.ForEach(ctx, j.threads, len(all), func(ctx context.Context, w, i int) error {
+		k := &j.builders[w]
+		k.current, all[i].Stop = all[i], ctx.Err
+		return k.room.Run(all[i])
+	})
+}
+
+// surveyKeys adds b, the current batch of k or a part of it, to the survey.
 func (j *Join) surveyKeys(k *builder, b *vector.Batch) error {
-	if err := j.survey.Add(&k.enc, b); err != nil || b != k.batches[len(k.batches)-1] {
+	isWhole := b == k.current
+	k.current = nil
+	if err := j.survey.Add(&k.enc, b); err != nil || !isWhole {
 		return err
 	}
 	ids, err := k.enc.IDs()
@@ -104,6 +127,9 @@ func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
 	for i := range fields {
 		if n > 0 && all[0].IsNested(i) {
 			nested = append(nested, i)
+		} else if n > maxDictRows && j.isOnlyKey(all[0], fields[i].Type, i) {
+			arrays[i] = emptyStrings(n)
+			j.equal = slices.DeleteFunc(j.equal, func(k KeyColumns) bool { return k.Build == i })
 		}
 	}
 	workers := 1
@@ -137,6 +163,31 @@ func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
 		j.build = vector.NewRows(n, arrays, vecs)
 	}
 	return err
+}
+
+// isOnlyKey reports whether a column of the build rows has strings without a dictionary, and nothing
+// but the index reads them. They are too many for a runtime filter.
+func (j *Join) isOnlyKey(first *vector.Batch, t column.Type, col int) bool {
+	if t != column.String || j.Reader == nil || first.SharesStrings(col) {
+		return false
+	}
+	if !j.node.BuildLeft {
+		col += plan.WidthOf(j.node.Left)
+	}
+	readers := slices.Clone(j.Reader)
+	_, residual := j.node.Keys()
+	for _, e := range []plan.Expr{residual, j.node.Test} {
+		if e != nil {
+			readers = append(readers, e)
+		}
+	}
+	return !slices.Contains(plan.ColumnsIn(readers...), col)
+}
+
+func emptyStrings(n int) *column.Array {
+	a := &column.Array{Type: column.String, Layout: column.Code8, N: n, C8: make([]uint8, n), Dict: column.NewDict([]string{""})}
+	a.Stats = column.Stats{Rows: int64(n), Min: column.Null(column.String), Max: column.Null(column.String)}
+	return a
 }
 
 // hasUUIDs reports whether the first of some batches has the bytes of UUIDs in a column.

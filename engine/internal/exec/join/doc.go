@@ -14,7 +14,9 @@
 // The keys become numbers: indexes of an array if their ranges are small, ranks in a bitmap if they
 // are larger, and otherwise words in a hash table. The keys of the build side also become a runtime
 // filter on the scans of the probe side, which drops rows early and skips whole chunks. Many build
-// rows are first partitioned by ranges of these numbers, so that all workers fill the index.
+// rows are first partitioned by ranges of these numbers, so that all workers fill the index. Strings
+// get their numbers only in Finish: the count of rows then says how large their table must be, and
+// whether the codes of a dictionary are worth keeping.
 //
 // A range join sorts the build rows of each key by one inequality, and finds those that satisfy the
 // others by running minima and segment trees (range_index.go). For a band in a second dimension,

@@ -3,6 +3,7 @@ package join
 import (
 	"context"
 	"math"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -27,6 +28,9 @@ type Join struct {
 	// IsPartition says that the join is one of many of a spill. It makes no dictionaries then,
 	// because a single row that a later operator keeps would keep one, outside the budget.
 	IsPartition bool
+	// Reader has all expressions that read the result, or is nil if they are unknown. The strings of
+	// build columns that none of them reads may become empty.
+	Reader []plan.Expr
 
 	node        *plan.Join
 	threads     int
@@ -43,6 +47,7 @@ type Join struct {
 	missing     [2]*vector.Batch
 	matched     []bitmap // each worker's matched build rows; nil if nobody needs them
 
+	surveysLast          bool        // the survey begins when the number of build rows is known
 	survey               *key.Survey // statistics of the keys; nil without keys
 	stringIDs            sync.Map    // the key.Encoder.IDs of each build batch
 	buildKeys, probeKeys *operands
@@ -100,6 +105,8 @@ func (j *Join) prepareKeys(keys []plan.JoinKey) {
 	}
 	j.buildKeys, j.probeKeys = newOperands(build), newOperands(probe)
 	j.survey = key.NewSurvey(types, nullSafe)
+	// Losses must be counted before rows spill.
+	j.surveysLast = slices.Contains(types, column.String) && plan.Reporters(build...) == 0
 }
 
 // nulls returns a row of NULLs with the columns of n.
@@ -139,6 +146,11 @@ func (j *Join) Finish(ctx context.Context) (err error) {
 	}
 	if n > math.MaxInt32 {
 		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "a join cannot keep %d rows at once", n)
+	}
+	if j.surveysLast {
+		if err := j.surveyAll(ctx, all, n); err != nil {
+			return err
+		}
 	}
 	narrow, err := j.reserveWidened(all)
 	if err != nil {

@@ -1,9 +1,11 @@
 package key
 
 import (
+	"math"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
 // An account reserves at least as much at a time as it has already, within these limits. So the
@@ -41,6 +43,14 @@ func (a *Account) Use(n int64) error {
 	a.total.Add(want)
 	a.grant, a.taken = a.grant+want-n, a.taken+want
 	return nil
+}
+
+// spare returns how much of the budget the operator may take on speculation.
+func (a *Account) spare() int64 {
+	if limited, ok := a.budget.(vector.BatchBudget); ok {
+		return limited.BatchBytes(1)
+	}
+	return math.MaxInt64
 }
 
 // Free releases n bytes.

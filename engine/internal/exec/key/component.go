@@ -59,7 +59,7 @@ func NewComponent(o *Operand, operand int, b plan.Bounds, strs *Strings) Compone
 		c.span = 2
 	case column.String:
 		strs.once.Do(func() {
-			strs.ids = newStringIDs(o.baseDict())
+			strs.ids = newStringIDs(o.baseDict(), o.expected)
 			strs.uuids = o.All.Form == UUIDs && !(strs.InternsRuns && comeInRuns(o.All.IDs))
 		})
 		c.ids, c.span, c.uuids, c.wide = strs.ids, maxStringID, strs.uuids, strs.uuids

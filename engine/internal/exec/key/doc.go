@@ -19,7 +19,11 @@
 // The codes of the first dictionary are ids as they are. All other strings are interned in one hash
 // table that the workers share, a batch at a time and without a lock for each string. The strings
 // of the first dictionary enter it only when another string appears. Of any other dictionary, only
-// the entries that rows have are looked up, each once.
+// the entries that rows have are looked up, each once. Few rows of a large dictionary are treated
+// as plain strings, so that they cost nothing for its other entries.
+//
+// The table (package stringhash) has no pointers, and neither have the references to its strings
+// (intern_text.go). When it grows, the goroutines of all workers move its slots (intern_grow.go).
 //
 // UUIDs are interned as their 16 bytes. If the first batch of [NewComponent] has these bytes, they
 // are mostly not interned at all, but are two words of a packed key (uuid_words.go).

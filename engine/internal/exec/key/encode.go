@@ -158,6 +158,10 @@ func (e *Encoder) numberBut(c *Component, i int, skipped []bool) (err error) {
 		// The dictionary of a vector may be that of a single chunk.
 		w := e.interns[i]
 		borrowed := o.Borrowed || o.array == nil && o.All.Dict != nil
+		w.source = ""
+		if o.array != nil && o.array.Layout == column.Plain {
+			w.source = stringOf(o.array.Data)
+		}
 		e.numbers[i], err = w.numbers(&o.All, skipped, e.CopyStrings || borrowed && !(o.dense && 2*w.added > w.rows))
 		w.whole = e.numbers[i]
 	}

@@ -1,5 +1,9 @@
 package key
 
+import (
+	"github.com/eau2db/eau2/internal/stringhash"
+)
+
 // bloomFilter has two bits of one word for each string of a table that is full. It rules out most
 // other strings, whose probes would be long, and miss the cache.
 type bloomFilter []uint64
@@ -15,8 +19,8 @@ func newBloomFilter(slots []uint64, memory *Account) bloomFilter {
 	f := make(bloomFilter, words)
 	for _, slot := range slots {
 		if slot != 0 {
-			h := slot >> 32 << 32
-			f[home(f, h)] |= filterBits(h)
+			h := stringhash.Hash(slot)
+			f[stringhash.Slots(f).Home(h)] |= filterBits(h)
 		}
 	}
 	return f
@@ -30,7 +34,7 @@ func (f bloomFilter) keep(ids []uint32, rows []int32, hashes []uint64) (n int) {
 	for k, h := range hashes {
 		ids[rows[k]] = unknownID
 		rows[n], hashes[n] = rows[k], h
-		if bits := filterBits(h); f[home(f, h)]&bits == bits {
+		if bits := filterBits(h); f[stringhash.Slots(f).Home(h)]&bits == bits {
 			n++
 		}
 	}

@@ -1,32 +1,43 @@
 package key
 
 import (
+	"bytes"
 	"cmp"
 	"sync/atomic"
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/stringhash"
 )
 
 // internWorker gives one worker access to a stringIDs.
 type internWorker struct {
 	rows, added int // strings that were looked up so far, and those that were new
+	told        int // the rows that ids.rows has
 	misses      int // strings that a complete table has lacked
 	sievePause  int // batches until the sieve is tried again
 
-	ids       *stringIDs
-	memory    *Account
-	optional  *Account // see Encoder.Optional
-	seeded    bool
-	next, end uint32    // the unused ids of its page
-	inline    bool      // the current page has UUIDs
-	other     [2]uint32 // next and end of its page of the other sort
-	arena     []byte    // free memory for copies of strings
-	copied    int       // bytes of all copies
+	ids        *stringIDs
+	memory     *Account
+	optional   *Account // see Encoder.Optional
+	seeded     bool
+	next, end  uint32    // the unused ids of its page
+	inline     bool      // the current page has UUIDs
+	other      [2]uint32 // next and end of its page of the other sort
+	spareRefs  []textRef // memory for more pages
+	spareUUIDs []UUID
 
-	dict  *column.Dict // the dictionary of the last batch with codes
-	trans []uint32     // the ids of its translation
+	source string // the text of the array that the batch comes from; may be empty
+	lent   block  // the last source whose strings have stayed in place
+	arena  block  // the last one for copies of strings
+	free   []byte // its rest
+	copied int    // bytes of all copies
+
+	dict         *column.Dict // the dictionary of the last batch with codes
+	trans        []uint32     // the ids of its translation, or nil if these are its codes
+	untranslated int          // rows with codes that were looked up as strings
+	texts        []string     // memory for these
 
 	whole, subset []uint32 // the ids of a batch, and of some of its rows: see Encoder.Subset
 
@@ -54,7 +65,14 @@ func (w *internWorker) numbers(v *Values, null []bool, copyStrings bool) ([]uint
 		return w.numberUUIDs(v.IDs, null)
 	}
 	if v.Dict != nil {
-		return w.translate(v, copyStrings)
+		translates, err := w.useDict(v)
+		if err != nil {
+			return nil, err
+		}
+		if translates {
+			return w.translate(v, copyStrings)
+		}
+		v = &Values{Form: Text, N: v.N, Str: v.Texts(&w.texts)}
 	}
 	if v.Form == Int64 { // see Decoder.AsIDs
 		for i, id := range v.I64 {
@@ -87,15 +105,30 @@ func (w *internWorker) numbers(v *Values, null []bool, copyStrings bool) ([]uint
 	return w.buf, w.intern(w.buf, v.Str, w.sift(v.Str, w.some[:n]), copyStrings)
 }
 
-// translate is numbers for codes. It interns only the strings that rows have.
-func (w *internWorker) translate(v *Values, copyStrings bool) ([]uint32, error) {
-	if w.dict != v.Dict {
-		t, err := w.ids.translation(v.Dict, w.memory)
-		if err != nil {
-			return nil, err
-		}
-		w.dict, w.trans = v.Dict, t
+// useDict makes the dictionary of v that of w. It returns false while so few rows have come that
+// their strings cost less than the memory of a translation.
+func (w *internWorker) useDict(v *Values) (bool, error) {
+	const stringsPerRow = 64
+	if w.dict == v.Dict {
+		return true, nil
 	}
+	if w.ids.hasCodesOf(v.Dict) {
+		w.dict, w.trans = v.Dict, nil
+		return true, nil
+	}
+	if (w.untranslated+v.N)*stringsPerRow < v.Dict.Len() {
+		w.untranslated += v.N
+		return false, nil
+	}
+	trans, err := w.ids.translation(v.Dict, w.memory)
+	if err == nil {
+		w.dict, w.trans = v.Dict, trans
+	}
+	return true, err
+}
+
+// translate is numbers for codes of w.dict. It interns only the strings that rows have.
+func (w *internWorker) translate(v *Values, copyStrings bool) ([]uint32, error) {
 	if w.trans == nil {
 		return nil, nil
 	}
@@ -163,31 +196,38 @@ func (w *internWorker) seed(binary bool) error {
 // internAsIs is intern for strings in the form of the table, other than the bytes of UUIDs.
 func (w *internWorker) internAsIs(ids []uint32, strs []string, rows []int32, copyStrings bool) error {
 	s := w.ids
-	w.rows += len(rows)
 	s.growing.RLock()
 	defer s.growing.RUnlock()
-	var buf [probeRows]uint64
+	var b stringhash.Batch
 	var rowBuf [probeRows]int32
 	for len(rows) > 0 {
 		n := copy(rowBuf[:], rows)
-		part, hashes := rowBuf[:n], buf[:n]
-		rows = rows[n:]
+		part := rowBuf[:n]
+		rows, w.rows = rows[n:], w.rows+n
 		w.prefetchScattered(strs, part)
 		for k, i := range part {
-			hashes[k] = hashString(strs[i])
+			b.Hashes[k] = stringhash.Of(strs[i])
 		}
 		if s.filter != nil {
-			n = s.filter.keep(ids, part, hashes)
-			part, hashes = part[:n], hashes[:n]
+			part = part[:s.filter.keep(ids, part, b.Hashes[:n])]
 		}
-		for k, i := range part[:w.find(ids, strs, part, hashes)] {
+		probed := len(s.slots)
+		for k, i := range part[:w.find(ids, strs, part, &b)] {
 			var err error
-			if ids[i], err = w.insert(strs[i], hashes[k], copyStrings); err != nil {
+			if ids[i], err = w.insert(strs[i], b.Hashes[k], s.resumeAt(&b, k, probed), copyStrings); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+// resumeAt returns where lookup k of b goes on, which began in a table with some slots.
+func (s *stringIDs) resumeAt(b *stringhash.Batch, k, slots int) int {
+	if slots != len(s.slots) {
+		return s.slots.Home(b.Hashes[k])
+	}
+	return b.At[k]
 }
 
 // prefetchScattered loads the strings of rows if they do not lie together, as after a join.
@@ -206,62 +246,70 @@ func (w *internWorker) prefetchScattered(strs []string, rows []int32) {
 }
 
 // find sets the ids of the rows whose strings are the first with their hashes in the table. It
-// moves the other rows and their hashes to the front, and returns their number. Each step has a
-// loop of its own, so that its cache misses overlap.
-func (w *internWorker) find(ids []uint32, strs []string, rows []int32, hashes []uint64) (missed int) {
-	s, slots := w.ids, w.ids.slots
-	var probed [probeRows]uint64
-	probeAll(probed[:len(hashes)], slots, hashes)
-	var hits [probeRows]struct {
-		row  int32
-		id   uint32
-		hash uint64
-		str  string
+// moves the other rows and their lookups to the front, and returns their number. A row whose hash a
+// complete table lacks gets unknownID at once. Each step has a loop of its own, so that its cache
+// misses overlap.
+func (w *internWorker) find(ids []uint32, strs []string, rows []int32, b *stringhash.Batch) (missed int) {
+	s := w.ids
+	s.slots.ProbeAll(b, len(rows))
+	var hits, again [probeRows]uint8 // again is 1 for the rows that insert must look at
+	var found [probeRows]uint32
+	n, mayAdd := 0, uint8(1)
+	if s.complete {
+		mayAdd = 0
 	}
-	n := 0
-	for k, h := range hashes {
-		slot := probed[k]
-		hit, found := &hits[uint8(n)], int(min(slot, 1))
-		hit.row, hit.id, hit.hash = rows[k], uint32(slot)-1, h
-		rows[missed], hashes[missed] = rows[k], h
-		n, missed = n+found, missed+1-found
+	for k, i := range rows {
+		id, isTaken := stringhash.Number(b.Found[uint8(k)]), uint8(min(b.Found[uint8(k)], 1))
+		ids[i], hits[uint8(n)], found[uint8(n)], again[uint8(k)] = id, uint8(k), id, mayAdd&^isTaken
+		n += int(isTaken)
 	}
-	for k := range hits[:n] {
-		hits[k].str = s.value(hits[k].id)
+	if s.complete {
+		w.misses += len(rows) - n
 	}
-	if len(slots) > cachedSlots {
+	var known [probeRows]string
+	s.valuesOf(known[:n], found[:n])
+	if len(s.slots) > cachedSlots {
 		var sum byte
-		for k := range hits[:n] {
-			if str := hits[k].str; str != "" {
+		for _, str := range known[:n] {
+			if str != "" {
 				sum += str[0] + str[len(str)-1]
 			}
 		}
 		w.touched = sum
 	}
-	for k := range hits[:n] {
-		hit := &hits[k]
-		ids[hit.row] = hit.id
-		if hit.str != strs[hit.row] {
-			rows[missed], hashes[missed] = hit.row, hit.hash
-			missed++
+	for j, k := range hits[:n] {
+		if known[j] != strs[rows[k]] {
+			again[k] = 1
 		}
 	}
-	return missed
+	return moveToFront(rows, b, again[:len(rows)])
 }
 
-// insert returns the id of str, whose hash is h. It adds a new string to the table, unless that is
-// complete.
-func (w *internWorker) insert(str string, h uint64, copyStrings bool) (uint32, error) {
+// moveToFront keeps the rows and lookups for which again is 1, and returns their number.
+func moveToFront(rows []int32, b *stringhash.Batch, again []uint8) (n int) {
+	if bytes.IndexByte(again, 1) < 0 {
+		return 0
+	}
+	for k, keep := range again {
+		rows[n], b.Hashes[n], b.At[n] = rows[k], b.Hashes[k], b.At[k]
+		n += int(keep)
+	}
+	return n
+}
+
+// insert returns the id of str, whose hash is h, and whose slot is not before at. It adds a new
+// string to the table, unless that is complete.
+func (w *internWorker) insert(str string, h uint64, at int, copyStrings bool) (uint32, error) {
 	s, kept := w.ids, false
 	if s.binary && w.inline != (len(str) == kernel.UUIDBytes) {
 		w.next, w.end, w.other, w.inline = w.other[0], w.other[1], [2]uint32{w.next, w.end}, !w.inline
 	}
-	for at := home(s.slots, h); ; {
+	for {
 		var slot uint64
-		switch slot, at = probe(s.slots, at, h); {
+		switch slot, at = s.slots.Probe(at, h); {
 		case slot != 0:
-			if s.value(uint32(slot)-1) == str {
-				return uint32(slot) - 1, nil
+			if id := stringhash.Number(slot); s.value(id) == str {
+				return id, nil
 			}
 			at++
 		case s.complete || s.full.Load():
@@ -271,19 +319,19 @@ func (w *internWorker) insert(str string, h uint64, copyStrings bool) (uint32, e
 			if err := w.takePage(); err != nil && !w.markFull() {
 				return 0, err
 			}
-			at = home(s.slots, h)
+			at = s.slots.Home(h)
 		case !kept:
 			if err := w.keep(str, copyStrings); err != nil {
 				if !w.markFull() {
 					return 0, err
 				}
-				at = home(s.slots, h)
+				at = s.slots.Home(h)
 				continue
 			}
 			kept = true
 			fallthrough
 		default:
-			if atomic.CompareAndSwapUint64(&s.slots[at], 0, h|uint64(w.next+1)) {
+			if s.slots.Claim(at, stringhash.Slot(h, w.next)) {
 				w.next, w.added = w.next+1, w.added+1
 				return w.next - 1, nil
 			}
@@ -310,41 +358,18 @@ func (w *internWorker) markFull() bool {
 // account returns that for new strings.
 func (w *internWorker) account() *Account { return cmp.Or(w.optional, w.memory) }
 
-// takePage gets more ids. The table may grow meanwhile.
-func (w *internWorker) takePage() error {
-	w.ids.growing.RUnlock()
-	defer w.ids.growing.RLock()
-	first, err := w.ids.takePage(w.account(), w.inline)
-	if err == nil {
-		w.next, w.end = first, first+pageIDs
-	}
-	return err
-}
-
 // keep makes str, or a copy, the string of the worker's next id.
 func (w *internWorker) keep(str string, copyString bool) error {
 	id := w.next - w.ids.codes
-	switch {
-	case w.inline:
+	if w.inline {
 		w.ids.uuids[id/pageIDs][id%pageIDs] = *uuidIn(str)
 		return nil
-	case !copyString || str == "":
-		if err := w.account().Use(int64(len(str))); err != nil {
-			return err
-		}
-	default:
-		if len(str) > len(w.arena) {
-			n := max(len(str), 1<<10, min(w.copied/2, 16<<20))
-			if err := w.account().Use(int64(n)); err != nil {
-				return err
-			}
-			w.arena = column.MakeHuge[byte](n)
-		}
-		n := copy(w.arena, str)
-		str, w.arena, w.copied = unsafe.String(&w.arena[0], n), w.arena[n:], w.copied+n
 	}
-	w.ids.pages[id/pageIDs][id%pageIDs] = str
-	return nil
+	ref, err := w.store(str, copyString)
+	if err == nil {
+		w.ids.pages[id/pageIDs][id%pageIDs] = ref
+	}
+	return err
 }
 
 // isRepeated reports whether all strings are the very same one, as those of a constant are.

@@ -14,6 +14,9 @@ type Survey struct {
 	keys []Component
 	once sync.Once // runs setBaseDicts
 
+	rows     int // see Expect; 0 if unknown
+	sameDict []bool
+
 	mu   sync.Mutex // guards the fields below
 	seen []surveyed // indexed by key
 }
@@ -34,6 +37,10 @@ func NewSurvey(types []column.Type, nullable []bool) *Survey {
 	}
 	return s
 }
+
+// Expect says how many rows will be added, and for each key whether the rows that are encoded later
+// probably have the same dictionary. It may be called before the first Add.
+func (s *Survey) Expect(rows int, sameDict []bool) { s.rows, s.sameDict = rows, sameDict }
 
 // Add records the keys of b. It keeps nothing of b but dictionaries and strings.
 func (s *Survey) Add(e *Encoder, b *vector.Batch) error {
@@ -65,12 +72,21 @@ func (s *Survey) Add(e *Encoder, b *vector.Batch) error {
 }
 
 // setBaseDicts makes the dictionaries of the first batch the base dictionaries, whose codes are the
-// ids of strings.
+// ids of strings. The first string from elsewhere would put all strings of such a dictionary into a
+// hash table. So it is left out if the rows have few of them.
 func (s *Survey) setBaseDicts(e *Encoder) {
+	const stringsPerRow, fewStrings = 4, 256
 	for i := range s.keys {
-		if c := &s.keys[i]; c.typ == column.String {
-			c.ids = newStringIDs(e.Operands[i].All.Dict)
+		if s.keys[i].typ != column.String {
+			continue
 		}
+		d := e.Operands[i].All.Dict
+		if d != nil && s.rows > 0 && !s.sameDict[i] {
+			if d.Len() > max(stringsPerRow*s.rows, fewStrings) {
+				d = nil
+			}
+		}
+		s.keys[i].ids = newStringIDs(d, int64(s.rows))
 	}
 }
 
@@ -106,7 +122,7 @@ func (s *Survey) Components() []Component {
 			c.lo, c.span = seen.lo, uint64(seen.hi-seen.lo)+1
 		case column.String:
 			if c.ids == nil { // the input was empty
-				c.ids = newStringIDs(nil)
+				c.ids = newStringIDs(nil, 0)
 			}
 			c.ids.complete = true
 			c.span = max(1, c.ids.span())

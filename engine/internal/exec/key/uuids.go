@@ -1,12 +1,12 @@
 package key
 
 import (
-	"bytes"
 	"encoding/binary"
 	"slices"
 	"unsafe"
 
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/stringhash"
 )
 
 // If the first strings that a key interns are the bytes of UUIDs, its table is binary: it has these
@@ -134,25 +134,24 @@ func (w *internWorker) internAsBinary(ids []uint32, texts []string, rows []int32
 // internUUIDs is intern for UUIDs and a binary table.
 func (w *internWorker) internUUIDs(ids []uint32, uuids []UUID, rows []int32) error {
 	s := w.ids
-	w.rows += len(rows)
 	s.growing.RLock()
 	defer s.growing.RUnlock()
-	var buf [probeRows]uint64
+	var b stringhash.Batch
 	var rowBuf [probeRows]int32
 	for len(rows) > 0 {
 		n := copy(rowBuf[:], rows)
-		part, hashes := rowBuf[:n], buf[:n]
-		rows = rows[n:]
+		part, hashes := rowBuf[:n], b.Hashes[:n]
+		rows, w.rows = rows[n:], w.rows+n
 		for k, i := range part {
 			hashes[k] = kernel.HashOfUUID(&uuids[i])
 		}
 		if s.filter != nil {
-			n = s.filter.keep(ids, part, hashes)
-			part, hashes = part[:n], hashes[:n]
+			part = part[:s.filter.keep(ids, part, hashes)]
 		}
-		for k, i := range part[:w.findUUIDs(ids, uuids, part, hashes)] {
+		probed := len(s.slots)
+		for k, i := range part[:w.findUUIDs(ids, uuids, part, &b)] {
 			var err error
-			if ids[i], err = w.insert(stringOf(uuids[i][:]), hashes[k], true); err != nil {
+			if ids[i], err = w.insert(stringOf(uuids[i][:]), hashes[k], s.resumeAt(&b, k, probed), true); err != nil {
 				return err
 			}
 		}
@@ -160,11 +159,10 @@ func (w *internWorker) internUUIDs(ids []uint32, uuids []UUID, rows []int32) err
 	return nil
 }
 
-// findUUIDs is find for UUIDs. A row whose hash a complete table lacks gets unknownID at once.
-func (w *internWorker) findUUIDs(ids []uint32, uuids []UUID, rows []int32, hashes []uint64) (missed int) {
-	s := w.ids
-	var slots [probeRows]uint64
-	probeAll(slots[:len(hashes)], s.slots, hashes)
+// findUUIDs is find for UUIDs.
+func (w *internWorker) findUUIDs(ids []uint32, uuids []UUID, rows []int32, b *stringhash.Batch) (missed int) {
+	s, slots := w.ids, &b.Found
+	s.slots.ProbeAll(b, len(rows))
 	var hits [probeRows]uint8
 	n := 0
 	for k, i := range rows {
@@ -172,7 +170,7 @@ func (w *internWorker) findUUIDs(ids []uint32, uuids []UUID, rows []int32, hashe
 		n += int(min(slots[k], 1))
 	}
 	var known [probeRows]UUID
-	s.uuidsIn(known[:n], &slots, hits[:n])
+	s.uuidsIn(known[:n], slots, hits[:n])
 	var again [probeRows]uint8 // 1 for the rows that insert must look at
 	if s.complete {
 		w.misses += len(rows) - n
@@ -186,14 +184,7 @@ func (w *internWorker) findUUIDs(ids []uint32, uuids []UUID, rows []int32, hashe
 			again[k] = 1
 		}
 	}
-	if bytes.IndexByte(again[:len(rows)], 1) < 0 {
-		return 0
-	}
-	for k := range rows {
-		rows[missed], hashes[missed] = rows[k], hashes[k]
-		missed += int(again[k])
-	}
-	return missed
+	return moveToFront(rows, b, again[:len(rows)])
 }
 
 // uuidsIn sets dst to the UUIDs of some slots of a binary table. It clears those of the slots that

@@ -120,24 +120,3 @@ func TestTheUUIDWithTheCodeOfNullIsOutOfRange(t *testing.T) {
 		}
 	}
 }
-
-func TestProbeAllFindsWhatProbeFinds(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 1))
-	for range 50 {
-		slots, known, hashes := make([]uint64, 200), make([]uint64, 180), make([]uint64, probeRows)
-		for i := range hashes {
-			hashes[i] = r.Uint64() >> 32 << 32
-		}
-		for i := range known {
-			known[i] = hashes[i] | uint64(i+1)
-		}
-		moveSlots(slots, known)
-		found := make([]uint64, len(hashes))
-		probeAll(found, slots, hashes)
-		for i, h := range hashes {
-			if want, _ := probe(slots, home(slots, h), h); found[i] != want {
-				t.Fatalf("got the slot %x for %x, want %x", found[i], h, want)
-			}
-		}
-	}
-}
