@@ -26,6 +26,7 @@ type Unpacker struct {
 	text    []byte  // a copy of all the text, if there is one
 	dict    *Packed // see LookUp
 	dictAt  *byte   // the first of its frame
+	search  dictSearch
 
 	open    *Packed      // see Open
 	symbols *symbolTable // reused memory for the symbol table of open

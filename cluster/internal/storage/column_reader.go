@@ -4,12 +4,17 @@ import (
 	"context"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
 const (
 	lookUpCost = 64        // bytes of a whole dictionary that are unpacked in the time of one look-up
 	smallDict  = 256 << 10 // bytes that are not worth look-ups in a scan
+
+	// maxAffixStrings is the number of values up to which their ends rule out most compressed strings.
+	maxAffixStrings = 256
+	narrowedRows    = 1 << 13 // codes that are unpacked at a time to rule out rows
 
 	// sparseRead is the mean distance of rows from which a read verifies only their pages, and reads
 	// nothing ahead.
@@ -221,7 +226,8 @@ func (r *ColumnReader) Size(values Values, p Part) (size int64) {
 	return size
 }
 
-// Narrow is column.Unpacker.Narrow for a range of rows. It clears no bit because of damage.
+// Narrow is column.Unpacker.Narrow for a range of rows, or NarrowCodes while their dictionary is
+// large and packed. It clears no bit because of damage.
 func (r *ColumnReader) Narrow(values Values, p Part, strings []string, candidates []uint64) {
 	v, ok := values.(*DirectoryValues)
 	if !ok || v.Cached(p.Chunk, p.Col) {
@@ -234,6 +240,9 @@ func (r *ColumnReader) Narrow(values Values, p Part, strings []string, candidate
 	if r.opened != l {
 		v.readAhead(r, p.Chunk, p.Col)
 	}
+	if r.narrowCodes(v, p, strings, candidates) || len(strings) > maxAffixStrings {
+		return
+	}
 	_ = l.at.Read(func(frame []byte) error { // Read finds the damage, too
 		if err := r.open(l, frame, v.manifest.Rows[p.Chunk], true); err != nil {
 			return err
@@ -242,18 +251,50 @@ func (r *ColumnReader) Narrow(values Values, p Part, strings []string, candidate
 	})
 }
 
+// narrowCodes is Narrow for codes of a large dictionary that is still packed. It returns false for
+// other arrays.
+func (r *ColumnReader) narrowCodes(v *DirectoryValues, p Part, strings []string, candidates []uint64) bool {
+	if !r.hasPackedDict(v, p) {
+		return false
+	}
+	n := v.manifest.Rows[p.Chunk]
+	end := min(p.Lo+64*len(candidates), n)
+	left := r.Expected * int64(kernel.CountBits(candidates)) / int64(max(end-p.Lo, 1))
+	_ = v.dicts[p.Col].at.Read(func(frame []byte) error { // Read finds the damage, too
+		for lo := p.Lo; lo < end; lo += narrowedRows {
+			part := Part{Lo: lo, N: min(narrowedRows, end-lo)}
+			a, err := r.unpack(v.array(p.Chunk, p.Col), n, part, true)
+			if err != nil || a.N != part.N {
+				return err
+			}
+			if err := r.unpacker.NarrowCodes(candidates[(lo-p.Lo)/64:][:(a.N+63)/64], a, frame, strings, left); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return true
+}
+
+// hasPackedDict reports whether the array of p has codes of a large dictionary that is still packed.
+func (r *ColumnReader) hasPackedDict(v *DirectoryValues, p Part) bool {
+	if v.uncachedDictSize(p.Col) <= smallDict {
+		return false
+	}
+	n := v.manifest.Rows[p.Chunk]
+	oneRow := Part{N: n, Rows: []int32{0}} // plain strings could take much memory
+	first, err := r.unpack(v.array(p.Chunk, p.Col), n, oneRow, false)
+	return err == nil && IsCoded(first.Layout)
+}
+
 // Candidates is column.Unpacker.Candidates for a whole array. ok is false unless that has codes of
 // a large dictionary that is still packed, and after damage.
 func (r *ColumnReader) Candidates(values Values, p Part, strings []string) (rows []int32, ok bool) {
 	v, isStored := values.(*DirectoryValues)
-	if !isStored || v.Cached(p.Chunk, p.Col) || v.uncachedDictSize(p.Col) <= smallDict {
+	if !isStored || v.Cached(p.Chunk, p.Col) || !r.hasPackedDict(v, p) {
 		return nil, false
 	}
-	l := v.array(p.Chunk, p.Col)
-	if first, err := r.unpack(l, p.N, Part{N: p.N, Rows: []int32{0}}, false); err != nil || !IsCoded(first.Layout) {
-		return nil, false // plain strings could take much memory
-	}
-	a, err := r.unpack(l, p.N, p, true)
+	a, err := r.unpack(v.array(p.Chunk, p.Col), p.N, p, true)
 	if err != nil || a.N != p.N {
 		return nil, false
 	}

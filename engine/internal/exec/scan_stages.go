@@ -26,8 +26,8 @@ const (
 	fewTexts, longText = 4, 20
 	// fewStrings is the number of values up to which strings are as quick to filter as numbers.
 	fewStrings = 256
-	// maxPackedStrings is the length of an IN list up to which it rules out most compressed strings.
-	maxPackedStrings = 256
+	// maxPackedStrings is the length of an IN list up to which a cursor may rule out packed strings.
+	maxPackedStrings = 1 << 12
 )
 
 // stage is a condition, and the columns that it reads.

@@ -24,6 +24,10 @@ const (
 	smallDict     = vector.Size
 )
 
+// The strings of an IN list are searched in a dictionary that has stringsPerListed times as many.
+// searchCost is dictNode.entryCost for that.
+const stringsPerListed, searchCost = 8, 1. / 16
+
 // maxDictBytes is the greatest number of bytes of strings computed for a dictionary. If there would
 // be more, the expression is evaluated for the rows.
 const maxDictBytes = 32 << 20
@@ -57,14 +61,15 @@ func (d *dictValues) of(dict *column.Dict, b *vector.Batch) *dictValue {
 // dictValue has the values of an expression for the strings of one dictionary. The workers that
 // need them compute them in steps, and evaluate rows until all steps are taken.
 type dictValue struct {
-	dict    *column.Dict
-	done    atomic.Pointer[vector.Vec] // row i is for code i, the last one for NULL
-	failed  atomic.Bool                // no more are computed: a string gives an error, or d is evicted
-	claimed atomic.Int64               // strings that workers have begun to compute
-	rows    atomic.Int64               // the rows evaluated before the values were ready
-	busy    sync.RWMutex               // held for reading by the workers that compute a step
-	tables  [2]codeTable               // the tables of a condition and of its negation
-	search  dictSearch                 // only a textIs uses it
+	dict       *column.Dict
+	done       atomic.Pointer[vector.Vec] // row i is for code i, the last one for NULL
+	failed     atomic.Bool                // no more are computed: a string gives an error, or d is evicted
+	claimed    atomic.Int64               // strings that workers have begun to compute
+	rows       atomic.Int64               // the rows evaluated before the values were ready
+	busy       sync.RWMutex               // held for reading by the workers that compute a step
+	tables     [2]codeTable               // the tables of a condition and of its negation
+	search     dictSearch                 // only a textIs uses it
+	searchOnce sync.Once                  // runs findListed
 	// lossy says for each row of done whether it has a loss to report. It is nil if none has, and
 	// does not change once done is set.
 	lossy []bool
@@ -92,10 +97,18 @@ func (d *dictValue) get(by *dictNode, b *vector.Batch) *vector.Vec {
 		return v
 	}
 	step, all := max(stringsPerRow*b.Len(), 1), d.dict.Len()
-	if all <= max(step/4, smallDict) {
+	cost, searches := by.entryCost, by.list != nil && all > max(stringsPerListed*len(by.list), smallDict)
+	if searches {
+		cost = searchCost
+	}
+	if !searches && all <= max(step/4, smallDict) {
 		step = all + 1
-	} else if worth := int64(float64(all) * by.entryCost); 0 < b.Expected && b.Expected < worth && d.rows.Add(int64(b.Len())) < worth {
+	} else if worth := int64(float64(all) * cost); 0 < b.Expected && b.Expected < worth && d.rows.Add(int64(b.Len())) < worth {
 		return nil
+	}
+	if searches {
+		d.searchOnce.Do(func() { d.findListed(by.list) })
+		return d.done.Load()
 	}
 	if d.claimed.Load() <= int64(all) {
 		d.computeStep(by, b, step)
@@ -105,6 +118,20 @@ func (d *dictValue) get(by *dictNode, b *vector.Batch) *vector.Vec {
 		defer d.busy.Unlock()
 	}
 	return d.done.Load()
+}
+
+// findListed sets the values of column IN (list), without a look at most strings.
+func (d *dictValue) findListed(list []column.Value) {
+	strs, n := make([]string, len(list)), d.dict.Len()
+	for i, v := range list {
+		strs[i] = v.Str
+	}
+	found := &vector.Vec{Type: column.Bool, Bool: make([]bool, n+1), Null: make([]bool, n+1)}
+	for _, code := range d.dict.FindAll(strs) {
+		found.Bool[code] = true
+	}
+	found.Null[n] = true
+	d.done.Store(found)
 }
 
 // computeStep computes the next step strings, if there are any.
@@ -214,7 +241,8 @@ func (d *dictValue) storeStrings(codes []uint32, v *vector.Vec) error {
 type dictNode struct {
 	col       int
 	inner     node
-	entryCost float64 // the time for a string of a dictionary, by that for a row
+	entryCost float64        // the time for a string of a dictionary, by that for a row
+	list      []column.Value // that of the expression, if it is column IN (list) without a NULL
 	values    *dictValues
 	last      *dictValue
 	byRows    bool       // the last result is that of inner
@@ -242,6 +270,11 @@ func (p *Program) dict(e plan.Expr, c *plan.Column) *dictNode {
 	p.mu.Unlock()
 	n := &dictNode{col: c.Index, inner: compiler{p: p, plain: true}.op(e), entryCost: entryCost(e), values: v, cols: make([]*vector.Vec, c.Index+1)}
 	n.cols[c.Index], n.texts.x = &n.strs, n.inner
+	if in, ok := e.(*plan.In); ok && !in.HasNull {
+		if _, isColumn := in.X.(*plan.Column); isColumn {
+			n.list = in.List
+		}
+	}
 	return n
 }
 

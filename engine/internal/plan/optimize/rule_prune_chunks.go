@@ -104,12 +104,36 @@ type pruner struct {
 
 func newPruner() *pruner { return &pruner{lists: map[*plan.In][]column.Value{}} }
 
-// sorted returns the values of a list in their order.
-func (p *pruner) sorted(in *plan.In) []column.Value {
-	if p.lists[in] == nil {
-		p.lists[in] = slices.SortedFunc(slices.Values(in.List), column.Value.Compare)
+// deciding returns sorted values of a list, with one in the range r if the list has any. Most ranges
+// are so wide that one of the first values is in them, and the list need not be sorted.
+func (p *pruner) deciding(in *plan.In, r valueRange) []column.Value {
+	const tried = 16
+	if sorted := p.lists[in]; sorted != nil {
+		return sorted
 	}
+	for i, v := range in.List[:min(len(in.List), tried)] {
+		if v.Compare(r.lo) >= 0 && v.Compare(r.hi) <= 0 {
+			return in.List[i : i+1]
+		}
+	}
+	p.lists[in] = sortedValues(in.List)
 	return p.lists[in]
+}
+
+// sortedValues returns values of one type, none of them NULL, in their order.
+func sortedValues(list []column.Value) []column.Value {
+	if len(list) == 0 || list[0].Type != column.String {
+		return slices.SortedFunc(slices.Values(list), column.Value.Compare)
+	}
+	strs, sorted := make([]string, len(list)), make([]column.Value, len(list))
+	for i, v := range list {
+		strs[i] = v.Str
+	}
+	slices.Sort(strs) // several times faster than the sort of Values
+	for i, s := range strs {
+		sorted[i] = column.StringValue(s)
+	}
+	return sorted
 }
 
 // inGroup returns the possible outcomes of the filter of s in some chunks of one group.
@@ -148,7 +172,7 @@ func (p *pruner) outcomes(e plan.Expr) outcomes {
 		}
 	case *plan.In:
 		if r, ok := p.rangeOf(e.X); ok && r.bounded {
-			return inOutcomes(e, p.sorted(e), r)
+			return inOutcomes(e, p.deciding(e, r), r)
 		} else if ok {
 			return inOutcomes(e, e.List, r)
 		}
