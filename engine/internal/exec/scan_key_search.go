@@ -3,7 +3,6 @@ package exec
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -80,37 +79,6 @@ func listedValues(cond plan.Expr, params []column.Value, limit int) (x plan.Expr
 		}
 	}
 	return nil, nil
-}
-
-// A join passes up to maxJoinKeys strings without a dictionary to a search, if they are this short.
-const maxJoinKeys, maxJoinKeyBytes = 256, 256
-
-// searchedStrings returns the distinct strings in column i of the build rows of a join, if these
-// are few and the table of a scan may have Bloom filters. Otherwise it returns nil.
-func searchedStrings(n *plan.Scan, build *vector.Batch, i int) (values []column.Value) {
-	t, ok := n.Table.(contract.KeyTable)
-	if !ok || build.Len() == 0 || build.Len() > min(t.MaxSearchedKeys(), maxJoinKeys) {
-		return nil
-	}
-	var valueOf func(row int) column.Value
-	if a, _, _, encoded := build.AnyArray(i); !encoded {
-		valueOf = build.Col(i).Value
-	} else if a.Layout == column.Plain {
-		valueOf = a.Value
-	} else {
-		return nil
-	}
-	for row := range build.Len() {
-		v := valueOf(row)
-		if len(v.Str) > maxJoinKeyBytes {
-			return nil
-		}
-		if v.Valid {
-			values = append(values, column.StringValue(strings.Clone(v.Str)))
-		}
-	}
-	slices.SortFunc(values, column.Value.Compare)
-	return slices.Compact(values)
 }
 
 // withoutCollation returns the string and the kind of a collation key, and any other x as it is.

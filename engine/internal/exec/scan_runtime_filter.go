@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/join"
@@ -23,15 +24,18 @@ const (
 	maxSelectivity = 0.7
 	// maxFilterStrings is the largest number of strings in a runtime filter.
 	maxFilterStrings = 1 << 16
+	// maxFilterText is the length of the longest one, unless they have a dictionary.
+	maxFilterText = 256
 	// maxSparseRows is the largest number of build rows from which a filter is made if their keys are
-	// sparse numbers or UUIDs. Making a larger set takes longer than the join.
+	// sparse numbers or UUIDs, or strings without a dictionary. Making a larger set takes longer than
+	// the join.
 	maxSparseRows = 1 << 12
 	// maxRemoteSparseRows is the same for a scan on other nodes, whose dropped rows need not travel.
 	maxRemoteSparseRows = 1 << 19
 	// sparseBytes is the maximum memory per number in a sparse set.
 	sparseBytes = 160
-	// uuidBytes is the memory per UUID in a list, with the sets that a scan makes of it.
-	uuidBytes = 256
+	// listedBytes is the memory per string in a list, with the sets that a scan makes of it.
+	listedBytes = 256
 	// A filter is a bitmap if that takes up to bitmapBytes for each build row, or if it fits in
 	// cachedBytes and has fewer bytes than the scan has rows.
 	bitmapBytes, cachedBytes = 32, 1 << 20
@@ -79,10 +83,7 @@ func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *M
 				} else if isSorted { // the bitmap is read in its order, so it need not fit in the cache
 					cheapBytes = max(cheapBytes, s.Rows()/2)
 				}
-				in = valuesOf(build, k, filterLimits{maxValues, maxSparse, cheapBytes, share < 0.5 && isSorted}, memory)
-			}
-			if in.List == nil && c.T == column.String {
-				in.List = searchedStrings(s, build, k.Build)
+				in = q.valuesOf(build, k, filterLimits{maxValues, maxSparse, cheapBytes, share < 0.5 && isSorted}, memory)
 			}
 			if in.List == nil && in.Set == nil {
 				return
@@ -157,8 +158,9 @@ type filterLimits struct {
 	inRanges   bool // the node has some ranges of the keys, by which the scan is sorted
 }
 
-// bitmapOf returns the dense set of an INT column of the build rows, whose array is a.
-func bitmapOf(build *vector.Batch, a *column.Array, k join.KeyColumns, inRanges bool) (s *set.Set) {
+// bitmapOf returns the dense set of an INT column of the build rows, whose array is a. It
+// returns nil if the query ends meanwhile.
+func (q *query) bitmapOf(build *vector.Batch, a *column.Array, k join.KeyColumns, inRanges bool, memory *Memory) (s *set.Set) {
 	switch {
 	case !inRanges || a.Valid != nil || a.N == 0 || uint64(k.Hi-k.Lo)/8 < cachedBytes:
 	case a.Layout == column.Int32:
@@ -169,21 +171,35 @@ func bitmapOf(build *vector.Batch, a *column.Array, k join.KeyColumns, inRanges 
 	if s != nil {
 		return s
 	}
-	numbers := set.NewCollector(k.Lo, k.Hi)
-	CollectInts(numbers, build, k.Build)
+	numbers, copies := set.NewCollector(k.Lo, k.Hi), set.CopyBytes*int64(a.N)
+	isWide := a.Layout == column.Int32 || a.Layout == column.Int64
+	if !isWide || a.Valid != nil || memory.TryGrow(copies, "a join") != nil {
+		CollectInts(numbers, build, k.Build)
+		return numbers.Set()
+	}
+	defer memory.Shrink(copies)
+	var err error
+	if a.Layout == column.Int32 {
+		err = set.CollectAll(q.ctx, q.threads, numbers, a.I32[:a.N])
+	} else {
+		err = set.CollectAll(q.ctx, q.threads, numbers, a.I64[:a.N])
+	}
+	if err != nil {
+		return nil
+	}
 	return numbers.Set()
 }
 
-// valuesOf returns an In with the values of a build column, which may be an INT, or have a
-// dictionary or the bytes of UUIDs. It returns an empty In for other columns, if there are too many
-// values, and if memory has no room for them.
-func valuesOf(build *vector.Batch, k join.KeyColumns, limits filterLimits, memory *Memory) *plan.In {
+// valuesOf returns an In with the values of a build column, which may be an INT or a STRING. It
+// returns an empty In for other columns, if there are too many values, and if memory has no room
+// for them.
+func (q *query) valuesOf(build *vector.Batch, k join.KeyColumns, limits filterLimits, memory *Memory) *plan.In {
 	a, _, _, encoded := build.AnyArray(k.Build)
 	switch {
 	case encoded && a.Type == column.Int:
 		bytes := int64((uint64(k.Hi) - uint64(k.Lo)) / 8)
 		if bytes <= max(bitmapBytes*int64(a.N), limits.cheapBytes) && memory.TryGrow(bytes, "a join") == nil {
-			return &plan.In{Set: bitmapOf(build, a, k, limits.inRanges)}
+			return &plan.In{Set: q.bitmapOf(build, a, k, limits.inRanges, memory)}
 		}
 		if a.N <= limits.sparseRows && memory.TryGrow(sparseBytes*int64(a.N), "a join") == nil {
 			numbers := set.NewCollector(1, 0)
@@ -193,9 +209,11 @@ func valuesOf(build *vector.Batch, k join.KeyColumns, limits filterLimits, memor
 	case encoded && a.Dict != nil:
 		return &plan.In{List: usedStrings(build, k.Build, a, int(min(limits.values, maxFilterStrings)))}
 	case encoded && a.Layout == column.UUIDs:
-		if a.N <= min(limits.sparseRows, maxFilterStrings) && memory.TryGrow(uuidBytes*int64(a.N), "a join") == nil {
+		if a.N <= min(limits.sparseRows, maxFilterStrings) && memory.TryGrow(listedBytes*int64(a.N), "a join") == nil {
 			return &plan.In{List: distinctUUIDs(a)}
 		}
+	case !encoded && build.Len() <= maxSparseRows:
+		return &plan.In{List: distinctStrings(build.Col(k.Build), memory)}
 	}
 	return &plan.In{}
 }
@@ -206,23 +224,22 @@ func usedStrings(b *vector.Batch, i int, a *column.Array, most int) []column.Val
 	if codes.Load(b) != nil {
 		return nil
 	}
-	used, values := make([]bool, a.Dict.Len()), []string{}
+	used, values := make([]uint64, a.Dict.Len()/64+1), []string{}
 	for k := range a.N {
 		c := codes.All.Code(k)
-		if used[c] || a.IsNull(k) {
+		if used[c/64]&(1<<(c%64)) != 0 || a.IsNull(k) {
 			continue
 		}
-		used[c] = true
+		used[c/64] |= 1 << (c % 64)
 		if len(values) == most {
 			return nil
 		}
 		values = append(values, a.Dict.Value(c))
 	}
-	slices.Sort(values) // several times faster than the sort of Values by which a scan skips chunks
 	return stringValues(values)
 }
 
-// distinctUUIDs returns the texts of an array of UUIDs in their order, each once.
+// distinctUUIDs returns the texts of an array of UUIDs, each once.
 func distinctUUIDs(a *column.Array) []column.Value {
 	var ids []key.UUID
 	for row, id := range vector.UUIDsOf(a)[:a.N] {
@@ -230,11 +247,35 @@ func distinctUUIDs(a *column.Array) []column.Value {
 			ids = append(ids, id)
 		}
 	}
-	slices.SortFunc(ids, func(x, y key.UUID) int { return kernel.WordsOfUUID(&x).Compare(kernel.WordsOfUUID(&y)) })
-	ids = slices.Compact(ids)
-	texts := make([]string, len(ids))
-	vector.FormatUUIDs(texts, ids)
+	var distinct kernel.UUIDSet
+	distinct.Add(make([]uint32, len(ids)), ids, nil)
+	texts := make([]string, len(distinct.All))
+	vector.FormatUUIDs(texts, distinct.All)
 	return stringValues(texts)
+}
+
+// distinctStrings returns copies of the strings of v, each once. It returns nil if one is long.
+func distinctStrings(v *vector.Vec, memory *Memory) []column.Value {
+	if v.Type != column.String || memory.TryGrow(listedBytes*int64(v.Len())+v.TextLen(), "a join") != nil {
+		return nil
+	}
+	var distinct vector.Interner
+	distinct.Reserve(v.Len())
+	for row, s := range v.Strings() {
+		if v.IsNull(row) {
+			continue
+		}
+		if len(s) > maxFilterText {
+			return nil
+		}
+		if code, isNew := distinct.Code(s); isNew {
+			distinct.Strings[code] = strings.Clone(s)
+		}
+	}
+	if len(distinct.Strings) == 0 {
+		return nil
+	}
+	return stringValues(distinct.Strings)
 }
 
 func stringValues(strs []string) []column.Value {
