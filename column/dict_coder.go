@@ -92,14 +92,15 @@ func (c *dictEncoder) newCodes(dst []uint32, text []byte, start, end []uint32, k
 
 // resolve finds the codes of the rows that lookUp has missed.
 func (c *dictEncoder) resolve(miss []uint8, dst []uint32, b *stringhash.Batch, text []byte, start, end []uint32) bool {
+	for k, i := range miss {
+		b.Hashes[k] = b.Hashes[i]
+	}
 	c.lock()
 	defer c.unlock()
 	c.dict.makeRoom(len(miss))
-	if slots := c.dict.table.slots; len(slots) != len(c.table.slots) {
-		slots.Prefetch(b.Hashes[:len(dst)])
-	}
-	for _, i := range miss {
-		code, added, ok := c.dict.code(stringOf(text[start[i]:end[i]]), b.Hashes[i])
+	c.dict.table.slots.Prefetch(b.Hashes[:len(miss)]) // others may have changed them
+	for k, i := range miss {
+		code, added, ok := c.dict.code(stringOf(text[start[i]:end[i]]), b.Hashes[k])
 		if !ok {
 			return false
 		}
