@@ -5,6 +5,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -58,5 +59,19 @@ func TestFirstGroups(t *testing.T) {
 	err := Each(context.Background(), n, Options{Threads: 1}, func(int, *vector.Batch) error { return nil })
 	if err == nil || !strings.Contains(err.Error(), "out of the range") {
 		t.Errorf("a sum that overflows in a group beyond the limit gives the error %v", err)
+	}
+}
+
+func TestDistinctKeepsEachOfManyStringsOnce(t *testing.T) {
+	const distinct = 150_000
+	fields, rows := []column.Field{{Name: "s", Type: column.String}}, make([][]column.Value, 2*distinct)
+	for i := range rows {
+		rows[i] = []column.Value{column.StringValue(strconv.Itoa(i % distinct))}
+	}
+	rows[len(rows)-1] = []column.Value{column.Null(column.String)}
+	want := texts(append(rows[:distinct:distinct], rows[len(rows)-1]))
+	n := &plan.Aggregate{Input: scanAll(newTable(fields, rows, 1<<15)), Keys: []plan.Expr{&plan.Column{Name: "s", T: column.String}}}
+	if got := texts(collect(t, n, 3)); !slices.Equal(got, want) {
+		t.Errorf("got %d strings, want %d", len(got), len(want))
 	}
 }

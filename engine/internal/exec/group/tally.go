@@ -15,11 +15,14 @@ import (
 type tally struct {
 	words   []uint64            // has the lowest byte of each count
 	carries []map[uint32]uint64 // the rest of the counts, by denseRange and slot
-	marks   []uint64            // a bit for each group that has come in a bitmap, and counts as one row
+	marks   []uint64            // a bit for each group of a bitmap or a large set; it counts as one row
 }
 
 // minTallySlots is the number of slots up to which full records stay in the cache, too.
 const minTallySlots = 1 << 14
+
+// minMarkedSlots is the number of strings from which a worker keeps only a bit for each of a set.
+const minMarkedSlots = 1 << 17
 
 func bytesOf(words []uint64) []byte {
 	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(words))), 8*len(words))
@@ -28,6 +31,9 @@ func bytesOf(words []uint64) []byte {
 // addTally counts the rows of the batch of w.
 func (g *grouping) addTally(w *Worker) error {
 	t := &g.tally
+	if g.slots > minMarkedSlots && g.Open() && w.a.isSet() {
+		return g.addMarks(w)
+	}
 	if err := g.extend(&t.words, (g.slots+7)/8); err != nil {
 		return err
 	}
@@ -41,6 +47,19 @@ func (g *grouping) addTally(w *Worker) error {
 			return err
 		}
 	}
+}
+
+// addMarks is addTally for a set, whose counts do not matter.
+func (g *grouping) addMarks(w *Worker) error {
+	if err := g.extend(&g.tally.marks, (g.slots+63)/64); err != nil {
+		return err
+	}
+	w.enc.Index(g.Layout, w.rows, 1)
+	marks := g.tally.marks
+	for _, slot := range w.enc.Off {
+		marks[slot/64] |= 1 << (slot % 64)
+	}
+	return nil
 }
 
 // countUpToCarry counts slots until a byte overflows. It returns the index of that slot, or else
