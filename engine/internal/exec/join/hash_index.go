@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/system/uninit"
 )
 
 // hashIndex is the index of build rows by their keys.
@@ -77,10 +78,10 @@ func (j *Join) newHashIndex(ctx context.Context, all []*vector.Batch, n int) (*h
 	if err := memory.Use(int64(n) * int64(8+16*x.layout.Words)); err != nil {
 		return nil, err
 	}
-	at := column.MakeHuge[uint32](n)
+	at := uninit.Make[uint32](n)
 	words := make([][]uint64, x.layout.Words)
 	for w := range words {
-		words[w] = column.MakeHuge[uint64](n)
+		words[w] = uninit.Make[uint64](n)
 	}
 	if err := j.encodeKeys(ctx, x, all, at, words); err != nil {
 		return nil, err

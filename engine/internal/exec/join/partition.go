@@ -6,8 +6,8 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/system/uninit"
 )
 
 // partition has the build rows whose slots are in a range, in their order. One worker fills that
@@ -127,7 +127,7 @@ func (ps *partitions) scatter(ctx context.Context, at []uint32, shift uint) erro
 	if err != nil {
 		return err
 	}
-	slots, rows, n := column.MakeHuge[uint32](len(at)), column.MakeHuge[int32](len(at)), uint32(0)
+	slots, rows, n := uninit.Make[uint32](len(at)), uninit.Make[int32](len(at)), uint32(0)
 	for i := range ps.parts {
 		p := &ps.parts[i]
 		p.first = int(n)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/system/uninit"
 )
 
 // table is the hash table of the build rows. The slot of a row is its key, if the possible keys are
@@ -84,7 +85,7 @@ func (t *table) sort(ctx context.Context, words [][]uint64, threads int) ([][]ui
 	}
 	sorted := make([][]uint64, len(words))
 	for w := range words {
-		sorted[w] = column.MakeHuge[uint64](len(t.rows))
+		sorted[w] = uninit.Make[uint64](len(t.rows))
 		err := inPieces(ctx, threads, len(t.rows), func(lo, hi int) {
 			kernel.Gather(sorted[w][lo:hi], words[w], t.rows[lo:hi])
 		})

@@ -2,6 +2,7 @@ package key
 
 import (
 	"math"
+	"unsafe"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/stringhash"
@@ -122,9 +123,16 @@ func inParallel(workers int, do func(w int)) error {
 	return g.Wait()
 }
 
+// clearSlots gives each worker whole huge pages, so that no two fault in the same one.
 func clearSlots(slots []uint64, workers int) error {
-	workers = max(min(workers, 8*len(slots)/uninit.HugePage), 1)
-	return inParallel(workers, func(w int) { clear(slots[len(slots)*w/workers : len(slots)*(w+1)/workers]) })
+	const pageSlots = uninit.HugePage / 8
+	before := int(uintptr(unsafe.Pointer(unsafe.SliceData(slots))) % uninit.HugePage / 8) // in the first page
+	workers = max(min(workers, len(slots)/pageSlots), 1)
+	return inParallel(workers, func(w int) {
+		for at := w*pageSlots - before; at < len(slots); at += workers * pageSlots {
+			clear(slots[max(at, 0):min(at+pageSlots, len(slots))])
+		}
+	})
 }
 
 // rehash moves the slots of a table to one that is at least twice as large. Each worker has a range
