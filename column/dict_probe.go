@@ -33,7 +33,8 @@ func (t *dictTable) lookUp(dst []uint32, b *stringhash.Batch, text []byte, start
 	off, start, end := t.off, start[:len(dst)], end[:len(dst)]
 	for i, slot := range b.Found[:len(dst)] {
 		code := int(stringhash.Number(slot))
-		if dst[i] = uint32(code); code+1 >= len(off) {
+		dst[i] = uint32(code)
+		if code+1 >= len(off) {
 			miss = append(miss, uint8(i))
 			continue
 		}

@@ -70,7 +70,8 @@ func TestDistinctKeepsEachOfManyStringsOnce(t *testing.T) {
 	}
 	rows[len(rows)-1] = []column.Value{column.Null(column.String)}
 	want := texts(append(rows[:distinct:distinct], rows[len(rows)-1]))
-	n := &plan.Aggregate{Input: scanAll(newTable(fields, rows, 1<<15)), Keys: []plan.Expr{&plan.Column{Name: "s", T: column.String}}}
+	n := &plan.Aggregate{Input: scanAll(newTable(fields, rows, 1<<15)), Names: []string{"s"},
+		Keys: []plan.Expr{&plan.Column{Name: "s", T: column.String}}}
 	if got := texts(collect(t, n, 3)); !slices.Equal(got, want) {
 		t.Errorf("got %d strings, want %d", len(got), len(want))
 	}
