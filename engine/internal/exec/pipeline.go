@@ -36,7 +36,7 @@ func (q *query) pipeline(src source, s sink) (err error) {
 		}
 	}
 	counted, large := q.losses != nil, q.newLargeRows(len(workers))
-	var next atomic.Int64
+	take := morselsOf(src)
 	var all sync.WaitGroup
 	start := slowStartOf(src, len(workers))
 	for w := range workers {
@@ -55,12 +55,12 @@ func (q *query) pipeline(src source, s sink) (err error) {
 			if !counted {
 				lost = nil
 			}
-			for m := next.Add(1) - 1; m < morsels; m = next.Add(1) - 1 {
-				admit.begin(m)
+			for m, ok := take(w); ok; m, ok = take(w) {
+				admit.begin(int64(m))
 				if err := q.checks.runEarly(); err != nil {
 					return err
 				}
-				if err := readMorsel(own, src, sw, w, int(m), q.rows, lost, admit); err == errNoMorsel {
+				if err := readMorsel(own, src, sw, w, m, q.rows, lost, admit); err == errNoMorsel {
 					break
 				} else if err != nil {
 					return err
@@ -94,6 +94,19 @@ func (q *query) finish(s sink) error { return q.job.Work(q.ctx, s.finish) }
 type pipelineWorker struct {
 	ctx    schedule.Worker
 	losses loss.Tally
+}
+
+// morselsOf returns a function that gives a worker its next morsel, or false.
+func morselsOf(src source) func(w int) (m int, ok bool) {
+	if s, ok := plainSource(src).(*scan); ok && s.groups != nil {
+		return s.groups.take
+	}
+	var next atomic.Int64
+	morsels := int64(src.morsels())
+	return func(int) (int, bool) {
+		m := next.Add(1) - 1
+		return int(m), m < morsels
+	}
 }
 
 func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int, lost *loss.Tally, a *admitter) error {
@@ -166,7 +179,7 @@ type sinkWorker interface {
 	morselDone(seq uint64) error
 }
 
-// source has rows in numbered morsels. Workers take them in order and read them in parallel.
+// source has rows in numbered morsels, which workers read in parallel. Those of a worker ascend.
 type source interface {
 	morsels() int
 	// read pushes the rows of morsel m in batches of up to vector.Size rows. w is the number of the

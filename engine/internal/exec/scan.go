@@ -45,6 +45,7 @@ type scan struct {
 	lends    lending
 	query    uint64 // see contract.HintedCursor
 
+	groups     *rowGroups  // may be nil
 	prefetcher *prefetcher // may be nil
 	mayStop    bool        // the first morsels may be all that is needed
 
@@ -125,6 +126,9 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 	src.mayStop = mayStop(s) || src.pruner != nil
 	src.prefetcher = newPrefetcher(q.ctx, src)
 	defer src.prefetcher.close()
+	if _, sorts := consumerOf(s).(*sorter); sorts || src.lends != lendNothing {
+		defer q.opt.Memory.Shrink(src.spreadWorkers())
+	}
 	return q.run(n, src, s)
 }
 

@@ -120,6 +120,15 @@ type FileTable interface {
 	AppendRanges(dst []prefetch.Range, chunk, col, rows int) []prefetch.Range
 }
 
+// GroupedTable is a FileTable whose chunks are parts of row groups. A cursor is fastest if it reads
+// those of a group one after the other. The first of their ranges begin at the same offset.
+type GroupedTable interface {
+	FileTable
+	// GroupBytes returns about the most memory that the cursors in one row group share to read some
+	// columns. It is 0 if no group has several chunks.
+	GroupBytes(cols []int) int64
+}
+
 // HintedCursor is a cursor that reads faster if it knows more of its scan. Hints come before the
 // first Read, and change no value. A cursor may ignore them.
 type HintedCursor interface {

@@ -50,7 +50,7 @@ var (
 	_ contract.LeafTable     = (*File)(nil)
 	_ contract.CursorTable   = (*File)(nil)
 	_ contract.BufferedTable = (*File)(nil)
-	_ contract.FileTable     = (*File)(nil)
+	_ contract.GroupedTable  = (*File)(nil)
 	_ contract.HintedCursor  = (*fileCursor)(nil)
 )
 
@@ -127,8 +127,12 @@ func (f *File) files(chunks []int) (some, all int) {
 }
 
 // WorkerBytes implements contract.BufferedTable. The chunks were cut for the engine's budget.
-func (f *File) WorkerBytes(cols []int, _ int64) int64 {
-	var all buffers.Size
+func (f *File) WorkerBytes(cols []int, _ int64) int64 { return f.limits.WorkerBytes(f.sizeOf(cols)) }
+
+// GroupBytes implements contract.GroupedTable.
+func (f *File) GroupBytes(cols []int) int64 { return f.sizeOf(cols).Shared }
+
+func (f *File) sizeOf(cols []int) (all buffers.Size) {
 	for _, col := range cols {
 		size, ok := f.sizes.Load(col)
 		if !ok {
@@ -136,7 +140,7 @@ func (f *File) WorkerBytes(cols []int, _ int64) int64 {
 		}
 		all = all.Add(size.(buffers.Size))
 	}
-	return f.limits.WorkerBytes(all)
+	return all
 }
 
 // IsRemote implements contract.FileTable.

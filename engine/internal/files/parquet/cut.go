@@ -150,6 +150,9 @@ func (f *File) sizeOf(n *node, c *columnChunk, array int64, rows, parts int) buf
 	case parts > 1:
 		s.Kept += page
 	}
+	if parts > 1 {
+		s.Shared = (plain + c.size) / int64(max(c.pages/2, 1))
+	}
 	return s
 }
 

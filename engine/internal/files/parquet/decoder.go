@@ -256,55 +256,33 @@ func (d *Decoder) addPage(
 	if !coded {
 		d.expand()
 	}
-	var data []byte
-	switch {
-	case shared, d.node.word > shapes.OnlyWord: // the other word has the same pages
-		data, err = d.hold(ctx, h)
-	case !coded && d.node.kind == byteArrays && picks == nil:
-		// The strings are uncompressed behind those so far, and then moved together.
-		n := len(d.text)
-		if data, err = d.data(h, resize(d.text, n+padding), h.size); err == nil {
-			d.text, data = data[:n], data[n+padding:]
-		}
-	default:
-		wanted := h.size
-		if h.encoding == plain && picks != nil && d.guesses { // estimate where the last wanted row ends
-			wanted = h.size*hi/h.values + h.size/16
-		}
-		d.body, err = d.data(h, d.body[:0], wanted)
-		data = d.body
+	var index *pageIndex
+	if shared {
+		index = d.indexOf(h)
 	}
+	page, err := d.pageData(ctx, h, index, hi, picks, shared)
 	if err != nil {
 		return err
 	}
-	defs, data, err := levels(h, data[h.reps:], h.defs, d.node.def)
+	defs, data, err := levels(h, page[h.reps:], h.defs, d.node.def)
 	if err != nil {
 		return err
 	}
-	skip, n, rows := lo, hi-lo, hi-lo
+	rows := hi - lo
 	if picks != nil {
 		rows = len(picks)
 	}
-	if most := uint32(d.node.def); most > 0 && defs.equal(hi, most) < hi {
-		if d.levels = resize(d.levels, hi); !defs.read(d.levels) {
-			return damaged("a page has too few levels")
-		}
-		for i := 0; most > 1 && i < hi; i++ {
-			d.levels[i] = one(d.levels[i] == most)
-		}
-		levels := d.levels[lo:]
-		skip, n = int(kernel.Sum(d.levels[:lo])), int(kernel.Sum(levels))
-		if n < len(levels) {
-			if picks != nil {
-				picks = pickValues(picks, levels)
-			}
-			d.padDefs(true)
-			d.defs = append(d.defs, levels[:rows]...)
-		}
+	skip, n, picks, err := d.addLevels(h, defs, lo, hi, picks)
+	if err != nil {
+		return err
 	}
-	strings, size, end := h.encoding == plain && d.node.kind == byteArrays, len(data), skip+n
-	if strings && shared && d.passed <= skip {
-		data, skip = data[d.passedBytes:], skip-d.passed
+	strings := h.encoding == plain && d.node.kind == byteArrays
+	if index != nil && n > 0 {
+		if data, skip, err = d.someValues(ctx, h, index, len(page)-len(data), skip, n, strings && picks == nil); err != nil {
+			return err
+		}
+	} else if index != nil {
+		skip = 0
 	}
 	// Strings are moved while the look at their lengths has them in the processor's cache.
 	const step = 512
@@ -318,14 +296,91 @@ func (d *Decoder) addPage(
 	if err := d.values(h, data, skip, n, picks); err != nil {
 		return err
 	}
-	if strings && shared {
-		d.passed, d.passedBytes = end, size-len(data)+d.page.used
-	}
 	if !coded {
 		d.addValues(last && d.n == 0)
 	}
 	d.n += rows
 	return nil
+}
+
+// pageData returns a page for addPage, at least up to the row hi. With an index that may be only
+// its levels.
+func (d *Decoder) pageData(
+	ctx context.Context, h pageHeader, index *pageIndex, hi int, picks []uint32, shared bool,
+) (data []byte, err error) {
+	switch {
+	case index != nil:
+		return d.levelBlocks(ctx, index, h)
+	case shared, d.node.word > shapes.OnlyWord: // the other word has the same pages
+		return d.hold(ctx, h)
+	case !h.encoding.coded() && d.node.kind == byteArrays && picks == nil:
+		// The strings are uncompressed behind those so far, and then moved together.
+		n := len(d.text)
+		if data, err = d.data(h, resize(d.text, n+padding), h.size); err != nil {
+			return nil, err
+		}
+		d.text = data[:n]
+		return data[n+padding:], nil
+	}
+	wanted := h.size
+	if h.encoding == plain && picks != nil && d.guesses { // estimate where the last wanted row ends
+		wanted = h.size*hi/h.values + h.size/16
+	}
+	d.body, err = d.data(h, d.body[:0], wanted)
+	return d.body, err
+}
+
+// someValues is valueBlocks in the memory of d. all says that these are strings, and all of them
+// are collected. Many of these lie behind those so far, as in pageData.
+func (d *Decoder) someValues(
+	ctx context.Context, h pageHeader, index *pageIndex, start, skip, n int, all bool,
+) (data []byte, skipped int, err error) {
+	size := h.size*n/h.values + 3*blockBytes
+	if !all || size < indexedBytes/2 {
+		d.body, data, skipped, err = d.valueBlocks(ctx, index, h, d.body[:0], start, skip, n)
+		return data, skipped, err
+	}
+	kept := len(d.text)
+	text, data, skipped, err := d.valueBlocks(ctx, index, h, grow(d.text, size)[:kept+padding], start, skip, n)
+	if err == nil {
+		d.text = text[:kept]
+	}
+	return data, skipped, err
+}
+
+// addLevels collects the definition levels for addPage. It returns the number of values before the
+// row lo, that from there to hi, and the values that picks stand for.
+func (d *Decoder) addLevels(
+	h pageHeader, defs hybrid, lo, hi int, picks []uint32,
+) (skip, n int, values []uint32, err error) {
+	most := uint32(d.node.def)
+	if first := defs; most == 0 || first.equal(hi, most) == hi {
+		return lo, hi - lo, picks, nil
+	}
+	var passed passedLevels
+	if d.passed.page == h.at && d.passed.rows <= lo {
+		passed = d.passed
+		passed.run.b = defs.b[len(defs.b)-passed.rest:]
+		defs = passed.run
+	}
+	skip, ok := defs.count(lo-passed.rows, most)
+	if d.levels = resize(d.levels, hi-lo); !ok || !defs.read(d.levels) {
+		return 0, 0, nil, damaged("a page has too few levels")
+	}
+	for i := 0; most > 1 && i < hi-lo; i++ {
+		d.levels[i] = one(d.levels[i] == most)
+	}
+	skip, n = skip+passed.values, int(kernel.Sum(d.levels))
+	d.passed = passedLevels{h.at, hi, skip + n, len(defs.b), defs}
+	d.passed.run.b = nil
+	if rows := hi - lo; n < rows {
+		if picks != nil {
+			rows, picks = len(picks), pickValues(picks, d.levels)
+		}
+		d.padDefs(true)
+		d.defs = append(d.defs, d.levels[:rows]...)
+	}
+	return skip, n, picks, nil
 }
 
 // pickValues turns the numbers of rows into those of their values, which NULLs lack. It moves the

@@ -40,6 +40,8 @@ type File struct {
 	begun sync.Map // the number of rows that begin in a page of a list, by its offset, once known
 	stats sync.Map // the results of ChunkStats by chunk and column, if there are few chunks
 
+	indexes sync.Map // the *pageIndex of pages with rows of several chunks, by offset
+
 	mu     sync.Mutex            // guards shared
 	shared map[int64]*sharedPage // pages in use, by offset
 }

@@ -86,6 +86,28 @@ func (h *hybrid) read(dst []uint32) bool {
 	return true
 }
 
+// count skips n numbers, and returns how many of them are v. It returns false if there are fewer.
+func (h *hybrid) count(n int, v uint32) (equal int, ok bool) {
+	var numbers [512]uint32
+	for n > 0 {
+		if h.left == 0 && !h.run() {
+			return 0, false
+		}
+		m := min(n, h.left)
+		if h.bitPacked {
+			m = min(m, len(numbers)-padding)
+			kernel.Unpack(numbers[:m], h.b, h.bit, int(h.width))
+			for _, x := range numbers[:m] {
+				equal += int(one(x == v))
+			}
+		} else if h.value == v {
+			equal += m
+		}
+		h.left, h.bit, n = h.left-m, h.bit+m*int(h.width), n-m
+	}
+	return equal, true
+}
+
 // equal returns how many of the next n numbers are surely equal to v.
 func (h *hybrid) equal(n int, v uint32) int {
 	if h.left == 0 && !h.run() || h.bitPacked || h.value != v {

@@ -37,11 +37,17 @@ type reader struct {
 	heldBytes int
 	mapped    *buffers.Mapped // in place of held, for a large page; may be nil
 	mappedAt  int64
-	// The number of its plain strings that have been read or skipped, and their bytes. A string can
-	// only be found from the one before it.
-	passed, passedBytes int
+	passed    passedLevels
 
 	*scratch // nil between reads
+}
+
+// passedLevels says how far the definition levels of a page have been read.
+type passedLevels struct {
+	page         int64 // its offset
+	rows, values int
+	rest         int    // the unread bytes
+	run          hybrid // without them
 }
 
 // scratch is the memory that a read needs only while it runs. Since all columns and files share it,
@@ -90,7 +96,7 @@ func recovering(read func() error) (err error) {
 func (r *reader) open(f *File, n *node, group int) {
 	r.close()
 	c := &f.groups[group].columns[n.leaf]
-	r.limited, r.row = c.limited, 0
+	r.limited, r.row, r.passed = c.limited, 0, passedLevels{}
 	r.file, r.node, r.codec, r.at, r.end, r.left = f, n, c.codec, c.start(), c.start()+c.size, c.values
 	r.entries = -1
 	r.dict.reset()
@@ -158,16 +164,19 @@ const shortHeader, readAhead = 256, 15 << 10
 
 // load returns n bytes from the current offset. If it must read them, it reads more bytes of the
 // column with them.
-func (r *reader) load(n, more int) ([]byte, error) {
-	if from := r.at - r.windowAt; from >= 0 && from+int64(n) <= int64(len(r.window)) {
+func (r *reader) load(n, more int) ([]byte, error) { return r.loadAt(r.at, n, more) }
+
+// loadAt is load for any offset.
+func (r *reader) loadAt(at int64, n, more int) ([]byte, error) {
+	if from := at - r.windowAt; from >= 0 && from+int64(n) <= int64(len(r.window)) {
 		return r.window[from:][:n], nil
 	}
-	b := resize(r.window[:0], int(min(int64(n+more), r.end-r.at)))
-	k, err := r.file.r.ReadAt(b, r.at)
-	r.window, r.windowAt = b[:k], r.at
+	b := resize(r.window[:0], int(min(int64(n+more), r.end-at)))
+	k, err := r.file.r.ReadAt(b, at)
+	r.window, r.windowAt = b[:k], at
 	if k < n {
 		if errors.Is(err, io.EOF) {
-			err = damaged("it ends at byte %d", r.at+int64(k))
+			err = damaged("it ends at byte %d", at+int64(k))
 		}
 		return nil, err
 	}

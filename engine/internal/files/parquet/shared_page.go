@@ -83,7 +83,7 @@ func (r *reader) mapPage(ctx context.Context, h pageHeader) (*buffers.Mapped, er
 func (r *reader) drop() {
 	p := r.held
 	r.mapped.Release()
-	r.held, r.mapped, r.passed, r.passedBytes = nil, nil, 0, 0
+	r.held, r.mapped = nil, nil
 	if p == nil {
 		return
 	}
