@@ -2,7 +2,6 @@ package columnfile
 
 import (
 	"context"
-	"hash/maphash"
 	"slices"
 	"sync"
 	"time"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/files/parquet"
-	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/files/fileset"
 	"github.com/eau2db/eau2/internal/system/task"
@@ -22,6 +20,7 @@ type fileCursor struct {
 	policy   CachePolicy
 	query    uint64
 	caches   bool                     // the current read
+	defers   bool                     // likewise; see File.defersCodes
 	decoders map[int]*parquet.Decoder // keyed by column
 	kept     map[int]int64            // what each of them keeps for the next chunk
 	allKept  int64
@@ -91,7 +90,8 @@ func (r *fileCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*c
 	if a != nil {
 		c.repeatLosses(ctx, chunk)
 	} else {
-		r.caches = r.admits(c, chunk)
+		r.caches, r.defers = r.admits(c, chunk), f.defersCodes()
+		f.wasRead.Store(true)
 		// A query that is repeated finds the column in memory, unless it needs only a few rows.
 		if r.caches && (len(rows) > f.ChunkRows(chunk)/64 || len(rows) > 16 && c.askedAgain(chunk)) {
 			some = nil
@@ -114,7 +114,7 @@ func (r *fileCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*c
 			if lost != nil {
 				c.lost.Store(chunk, lost)
 			}
-			a = f.cache(c, chunk, a)
+			a = f.cache(c, chunk, a, r.defers && c.dict != nil && hasOwnStrings(a))
 		}
 	}
 	if rows != nil && a.N > len(rows) {
@@ -142,14 +142,12 @@ func (r *fileCursor) decode(ctx context.Context, c *fileColumn, chunk, col int, 
 	if col >= r.file.width {
 		return r.file.decodeTimes(ctx, d, chunk, col-r.file.width, rows)
 	}
-	keys := slices.Contains(r.coded, col)
-	d.Shared, d.ShareAll = c.dict, (r.caches || keys) && c.repeats.Load()
+	keys, forLater := slices.Contains(r.coded, col), r.caches && !r.defers
+	d.Shared, d.ShareAll = c.dict, (forLater || keys) && c.repeats.Load()
 	a, err := r.file.Decode(ctx, d, chunk, col, rows)
-	hasStrings := a != nil && (a.Dict != nil || a.Layout == column.Plain || a.Layout == column.UUIDs && keys)
-	if hasStrings && !d.ShareAll && rows == nil && (r.caches || keys && isShort(a)) {
-		isSmall := r.file.rows <= 2*column.ChunkRows && a.Layout != column.UUIDs
-		c.judged.Do(func() { c.repeats.Store(isSmall || repeats(a)) })
-		if d.ShareAll = c.repeats.Load(); d.ShareAll {
+	hasStrings := a != nil && (hasOwnStrings(a) || a.Layout == column.UUIDs && keys)
+	if hasStrings && !d.ShareAll && rows == nil && (forLater || keys && r.codesPay(a)) {
+		if d.ShareAll = r.file.sharesStrings(c, a, forLater); d.ShareAll {
 			a, err = r.file.Decode(loss.With(ctx, nil), d, chunk, col, nil)
 		}
 	}
@@ -180,42 +178,9 @@ func (r *fileCursor) limitKept(col int, d *parquet.Decoder) {
 	r.allKept = others + r.kept[col]
 }
 
-// isShort reports whether a has plain strings, and those that are not empty are short.
-func isShort(a *column.Array) bool {
-	if a.Layout != column.Plain || len(a.Data) > shortString*a.N {
-		return false
-	}
-	filled := 0
-	for i, end := range a.Off[1:] {
-		filled += int(min(end-a.Off[i], 1))
-	}
-	return len(a.Data) <= shortString*filled
-}
-
-// repeats reports whether a quarter of the distinct strings of a occur more than once, or whether
-// they are few. If not, those of a whole file would only overflow a shared dictionary.
-func repeats(a *column.Array) bool {
-	counts, seed := make([]uint8, 4*a.N), maphash.MakeSeed()
-	var reached [3]int // the hashes that occur at least once, and twice
-	for i := range a.N {
-		var h uint64
-		switch a.Layout {
-		case column.Plain:
-			h = maphash.Bytes(seed, a.Data[a.Off[i]:a.Off[i+1]])
-		case column.UUIDs:
-			h = maphash.Bytes(seed, vector.UUIDAt(a, i)[:])
-		default:
-			h = maphash.String(seed, a.Value(i).Str)
-		}
-		n := &counts[h%uint64(len(counts))]
-		reached[*n]++
-		*n = min(*n+1, 2)
-	}
-	return reached[0] < column.ChunkRows/32 || 4*reached[1] >= reached[0]
-}
-
 // Complete caches the columns that queries have read without caching them, while there is room.
 func (f *File) Complete(ctx context.Context) {
+	f.Reuse()
 	cursor := f.Cursor(ctx)
 	defer cursor.Close()
 	for col := range f.columns {

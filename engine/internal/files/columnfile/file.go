@@ -44,6 +44,8 @@ type File struct {
 	measured    sync.Map                     // the []column.Stats of the chunks, by column: see WithTimes
 	cachedBytes atomic.Int64                 // bytes reserved from memory
 	refs        atomic.Int64
+
+	wasRead, isReused, hasUncoded atomic.Bool // see Reuse
 }
 
 var (
@@ -74,6 +76,7 @@ type fileColumn struct {
 
 	mu      sync.Mutex // guards the fields below
 	chunks  map[int]*column.Array
+	uncoded []int // those of the chunks whose strings have not been offered to dict
 	reads   map[int]chunkReads
 	bytes   int64 // reserved from memory
 	evicted bool  // nothing more is cached
@@ -237,20 +240,47 @@ func CachedSize(a *column.Array) int64 {
 	return size
 }
 
-// cache caches a if there is room, and returns it or its copy.
-func (f *File) cache(c *fileColumn, chunk int, a *column.Array) *column.Array {
-	if f.reserve(c, CachedSize(a)) != nil {
+// cache caches a if there is room, and returns it or its copy. See Reuse for uncoded.
+func (f *File) cache(c *fileColumn, chunk int, a *column.Array, uncoded bool) *column.Array {
+	size := CachedSize(a)
+	if f.reserve(c, size) != nil {
 		return a
 	}
-	if a.Reused {
+	switch {
+	case !a.Reused:
+	case uncoded: // a slab would keep its memory
+		a = copyTo(column.MakeHuge[uint64](wordsOf(a)), a)
+	default:
 		a = copyTo(c.slabs.take(wordsOf(a)), a)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.evicted {
-		c.chunks[chunk] = a
+	switch {
+	case c.evicted:
+		return a
+	case c.chunks[chunk] != nil: // another reader was faster
+		f.take(c, -size)
+		return a
+	case uncoded:
+		c.uncoded = append(c.uncoded, chunk)
+		f.hasUncoded.Store(true)
+		f.Incomplete.Store(true)
 	}
+	c.chunks[chunk] = a
 	return a
+}
+
+// evictChunk evicts a chunk of a column.
+func (f *File) evictChunk(c *fileColumn, chunk int) {
+	c.latestMu.Lock()
+	defer c.latestMu.Unlock()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if a := c.chunks[chunk]; a != nil {
+		delete(c.chunks, chunk)
+		f.take(c, -CachedSize(a))
+		c.last = false
+	}
 }
 
 // reserve takes memory for what c caches, or returns an error.
@@ -290,7 +320,7 @@ func (c *fileColumn) complete(a *column.Array, chunks int) *column.Array {
 	c.latestMu.Lock()
 	defer c.latestMu.Unlock()
 	c.mu.Lock()
-	all := len(c.chunks) == chunks
+	all := len(c.chunks) == chunks && len(c.uncoded) == 0
 	c.mu.Unlock()
 	switch {
 	case c.last:

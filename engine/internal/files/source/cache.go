@@ -259,6 +259,9 @@ func (c *Cache) columnFile(ctx context.Context, path string, how *sor.Options, t
 		case f.IsUnreadable(): // the stamp of a table says nothing about its data files
 			_ = f.Release() // the files were only read
 		default:
+			if columnfile.CachePolicyOf(ctx).KeepColumns {
+				f.Reuse()
+			}
 			return f, nil
 		}
 		k.local = localFilesOf(stamped)
