@@ -64,6 +64,9 @@ func (c *resultCache[T]) get(n plan.Node, run func() (T, error)) (T, error) {
 func (r *Runner) OptimizerOptions(ctx context.Context) optimize.Options {
 	return optimize.Options{
 		Sample: func(s *plan.Scan) (float64, bool) { return r.Sample(ctx, s) },
+		Together: func(scans []*plan.Scan, sample func(int)) {
+			exec.SampleTogether(ctx, r.workerOptions(ctx), scans, sample)
+		},
 		Read: func(n plan.Node) ([][]column.Value, bool) {
 			rows, err := r.measured.get(n, func() ([][]column.Value, error) {
 				return readRows(ctx, n, r.Options(ctx))

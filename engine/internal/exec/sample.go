@@ -10,6 +10,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/files/prefetch"
+	"github.com/eau2db/eau2/internal/system/schedule"
+	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/contract"
 )
 
@@ -50,6 +52,19 @@ func Sample(s *plan.Scan, count func(*plan.Scan) (rows, passed int)) (part float
 		return 0, false
 	}
 	return max(0.5, float64(passed)) / float64(rows), rows > 0
+}
+
+// SampleTogether calls sample for scans of files, with as many workers as the budget has room for.
+// After a failure it leaves out the rest.
+func SampleTogether(ctx context.Context, o Options, scans []*plan.Scan, sample func(i int)) {
+	workers := o.ThreadCount()
+	for i := 0; i < len(scans) && o.Memory != nil; i++ {
+		workers = schedule.Workers(workers, o.Memory.limit, sourceBytes(scans[i], o.Memory.limit))
+	}
+	_ = task.ForEach(ctx, workers, len(scans), func(_ context.Context, _, i int) error {
+		sample(i)
+		return nil
+	})
 }
 
 // CountSample runs the filter of s over the rows of its sample that are in own, some of its chunks,

@@ -76,28 +76,66 @@ func (s *estimator) crossRows(n plan.Node) float64 {
 
 // scanRows returns how many rows pass the filter of n.
 func (s *estimator) scanRows(n *plan.Scan) float64 {
-	n = prunedScan(n)
+	n = sampledScan(n)
 	rows := float64(n.Rows())
 	if n.Filter == nil || rows == 0 {
 		return rows
 	}
-	if plan.AnySubexpr(n.Filter, isChecked) { // a sample must start no check
-		unchecked := *n
-		unchecked.Filter = plan.Rewrite(n.Filter, withoutCheck)
-		n = &unchecked
-	}
 	f := sampledFilter{n.Table, n.Filter.String()}
 	part, ok := s.sampled[f]
 	if !ok {
-		if s.Sample != nil {
-			part, ok = s.Sample(n)
-		}
-		if !ok {
-			part = Selectivity(n, n.Filter)
-		}
+		part = s.sample(n)
 		s.sampled[f] = part
 	}
 	return rows * part
+}
+
+// sampledScan returns the scan that a sample reads for n.
+func sampledScan(n *plan.Scan) *plan.Scan {
+	if n = prunedScan(n); n.Filter == nil || !plan.AnySubexpr(n.Filter, isChecked) {
+		return n
+	}
+	unchecked := *n // a sample must start no check
+	unchecked.Filter = plan.Rewrite(n.Filter, withoutCheck)
+	return &unchecked
+}
+
+// sample returns the fraction of the rows of n that pass its filter.
+func (o Options) sample(n *plan.Scan) float64 {
+	if o.Sample != nil {
+		if part, ok := o.Sample(n); ok {
+			return part
+		}
+	}
+	return Selectivity(n, n.Filter)
+}
+
+// sampleFiles samples the filters on files in some plans together, since each decodes a chunk.
+func (s *estimator) sampleFiles(plans []plan.Node) {
+	if s.Together == nil {
+		return
+	}
+	var scans []*plan.Scan
+	var filters []sampledFilter
+	for _, n := range plan.Leaves[*plan.Scan](&plan.Union{Ins: plans}) {
+		if n.Filter == nil || !n.Table.Traits().ReadsFile {
+			continue
+		}
+		if n = sampledScan(n); n.Filter == nil || n.Rows() == 0 {
+			continue
+		}
+		f := sampledFilter{n.Table, n.Filter.String()}
+		if _, known := s.sampled[f]; !known && !slices.Contains(filters, f) {
+			scans, filters = append(scans, n), append(filters, f)
+		}
+	}
+	parts, done := make([]float64, len(scans)), make([]bool, len(scans))
+	s.Together(scans, func(i int) { parts[i], done[i] = s.sample(scans[i]), true })
+	for i, f := range filters {
+		if done[i] {
+			s.sampled[f] = parts[i]
+		}
+	}
 }
 
 // rows returns how many rows n returns, but at least 1.

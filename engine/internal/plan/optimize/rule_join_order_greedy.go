@@ -43,6 +43,7 @@ type correlation struct {
 func newJoinGraph(r *region, s *estimator) *joinGraph {
 	g := &joinGraph{region: r, rows: make([]float64, len(r.relations)), neighbours: make([]relations, len(r.relations))}
 	g.tested = make([]pairTests, len(r.relations))
+	s.sampleFiles(r.relations)
 	for i, rel := range r.relations {
 		g.rows[i] = math.Log(s.rows(rel))
 		g.factors = append(g.factors, g.rows[i])
