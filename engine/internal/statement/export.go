@@ -168,7 +168,15 @@ func otherSheet(ctx context.Context, path, sheet string) string {
 
 // writeFile writes the batches that next returns, which lack the keys of partitions.
 func (e *exporter) writeFile(f io.Writer, o format.Options, next func() (*vector.Batch, error)) error {
-	b := bufio.NewWriterSize(f, 64<<10)
+	var b interface {
+		io.Writer
+		Flush() error
+	}
+	if len(e.copy.PartitionBy) == 0 && !destination.InPlace(e.copy.Path.Name) {
+		b = destination.NewBuffer(f)
+	} else { // there are many, or a reader waits
+		b = bufio.NewWriterSize(f, 64<<10)
+	}
 	if _, err := e.copy.Format.Copy(b, e.Columns[len(e.copy.PartitionBy):], o, e.memory.counting(next)); err != nil {
 		return err
 	}

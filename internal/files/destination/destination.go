@@ -29,6 +29,7 @@ type File struct {
 	stop     func() bool
 
 	written, flushed int64      // bytes; the system was asked to flush the first of them
+	reserved         int64      // the system was asked for the blocks of so many bytes
 	flushing         sync.Mutex // is held while it is asked, which may wait for the disk
 }
 
@@ -36,8 +37,15 @@ type File struct {
 // need not wait for all of it.
 const flushBytes = 4 << 20
 
+// mostReserved limits the space that a file takes beyond its size while it is written.
+const mostReserved = 16 << 20
+
 // Write appends b to the file.
 func (f *File) Write(b []byte) (int, error) {
+	if end := f.written + int64(len(b)); f.replaces != "" && end > max(f.reserved, flushBytes) {
+		f.reserved = end + min(end/2, mostReserved)
+		writeback.Reserve(f.File, f.written, f.reserved-f.written)
+	}
 	n, err := f.File.Write(b)
 	f.written += int64(n)
 	if from, to := f.flushed, f.written; f.replaces != "" && to-from >= flushBytes && f.flushing.TryLock() {
@@ -130,7 +138,7 @@ func (f *File) Commit() error {
 	if f.replaces == "" {
 		return f.end()
 	}
-	err := errors.Join(syncFile(f.File), f.end())
+	err := errors.Join(f.trim(), syncFile(f.File), f.end())
 	if err == nil {
 		err = replace(f.Name(), f.replaces)
 	}
@@ -139,6 +147,18 @@ func (f *File) Commit() error {
 		return err
 	}
 	return SyncDir(filepath.Dir(f.replaces))
+}
+
+// trim frees the blocks that were reserved in vain.
+func (f *File) trim() error {
+	if f.reserved == 0 {
+		return nil
+	}
+	info, err := f.Stat()
+	if err != nil {
+		return err
+	}
+	return f.Truncate(info.Size())
 }
 
 // Abort ends an output that has failed. A file stays as it was before. After Commit, Abort does
