@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math/bits"
 	"slices"
 	"unicode/utf8"
@@ -13,6 +14,9 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/system/schedule"
+	"github.com/eau2db/eau2/internal/system/spare"
+	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/access"
 )
 
@@ -131,17 +135,18 @@ func (s *RowSet) Add(ids []int64) (repeated bool) {
 		if len(set) > 64 { // the set grows with each batch
 			set = slices.Grow(set, max(column.ChunkRows/64-len(set), 0))
 		}
-		for ; len(ids) > 0 && ids[0]>>32 == chunk; ids = ids[1:] {
-			word, bit := int(uint32(ids[0])>>6), uint64(1)<<(ids[0]&63)
+		for len(ids) > 0 && ids[0]>>32 == chunk {
+			first, added, n := ids[0], uint64(0), 0
+			for ; n < len(ids) && ids[n]>>6 == first>>6; n++ { // a word in a register is faster
+				added |= 1 << (ids[n] & 63)
+			}
+			word := int(uint32(first) >> 6)
 			if word >= len(set) {
 				set = append(set, make([]uint64, word+1-len(set))...)
 			}
-			if set[word]&bit != 0 {
-				repeated = true
-				continue
-			}
-			set[word] |= bit
-			s.n++
+			fresh := bits.OnesCount64(added &^ set[word])
+			set[word] |= added
+			s.n, repeated, ids = s.n+int64(fresh), repeated || fresh < n, ids[n:]
 		}
 		s.chunks[int(chunk)] = set
 	}
@@ -184,27 +189,37 @@ func (tx *Tx) Delete(ctx context.Context, t *Table, rows *RowSet) error {
 	}
 	read := t.asVersion()
 	return failTable("delete from", t.name, tx.editRows(ctx, t.name, func(now *Table, next *storage.TableState) (err error) {
-		g := now.asVersion()
-		var some []int32
-		for chunk := range rows.chunks {
-			if !sameChunk(g, read, chunk) {
-				return errChanged(t.name)
-			}
-			c := g.chunks[chunk]
-			if rows.chunks[chunk] == nil {
-				next.Chunks[chunk] = storage.Chunk{}
-				continue
-			}
-			if some = rows.appendRows(some[:0], chunk); int(some[len(some)-1]) >= g.liveRows(c) {
-				return fmt.Errorf("chunk %d has no row %d", chunk, some[len(some)-1])
-			}
-			if next.Chunks[chunk], err = g.withoutRows(ctx, c, next.Chunks[chunk], some); err != nil {
+		g, chunks, team := now.asVersion(), slices.Sorted(maps.Keys(rows.chunks)), task.TeamOf(ctx)
+		err = team.Do(func(w *schedule.Worker) error {
+			return team.Each(w, len(chunks), func(i int) (err error) {
+				chunk := chunks[i]
+				if !sameChunk(g, read, chunk) {
+					return errChanged(t.name)
+				}
+				next.Chunks[chunk], err = rows.deleteFrom(ctx, g, chunk, next.Chunks[chunk])
 				return err
-			}
-		}
+			})
+		})
 		next.Chunks = slices.DeleteFunc(next.Chunks, isGone)
-		return nil
+		return err
 	}))
+}
+
+// rowLists has the memory of deleteFrom.
+var rowLists spare.List[[]int32]
+
+// deleteFrom returns c, which is a chunk of g, without the rows of s.
+func (s *RowSet) deleteFrom(ctx context.Context, g *tableVersion, chunk int, c storage.Chunk) (storage.Chunk, error) {
+	if s.chunks[chunk] == nil {
+		return storage.Chunk{}, nil
+	}
+	rows := rowLists.Get()
+	defer rowLists.Put(rows)
+	*rows = s.appendRows((*rows)[:0], chunk)
+	if last := (*rows)[len(*rows)-1]; int(last) >= g.liveRows(g.chunks[chunk]) {
+		return c, fmt.Errorf("chunk %d has no row %d", chunk, last)
+	}
+	return g.withoutRows(ctx, g.chunks[chunk], c, *rows)
 }
 
 // sameChunk reports whether two versions have the same rows in a chunk.

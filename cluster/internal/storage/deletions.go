@@ -112,8 +112,13 @@ func (d *Deletions) With(rows []int32) *Deletions {
 	words := max(len(old.Bits), int(rows[len(rows)-1])>>6+1)
 	with := &Deletions{Bits: make([]uint64, words), Count: old.Count + len(rows), Nulls: slices.Clone(old.Nulls)}
 	copy(with.Bits, old.Bits)
+	last, word := int32(-1), uint64(0) // reading back what was just stored would be slow
 	for _, r := range rows {
-		with.Bits[r>>6] |= 1 << (r & 63)
+		if r>>6 != last {
+			last, word = r>>6, with.Bits[r>>6]
+		}
+		word |= 1 << (r & 63)
+		with.Bits[last] = word
 	}
 	return with
 }

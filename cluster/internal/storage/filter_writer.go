@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/bloom"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/system/schedule"
 )
 
 // MinFilterRows is the least number of rows of a chunk that is stored with Bloom filters.
@@ -84,37 +85,46 @@ func (s *directorySink) writeFilters(chunk, columns, size int, array func(col in
 // writeCodedFilters stores the filters of the arrays with codes.
 func (s *directorySink) writeCodedFilters(dicts []*column.Dict) error {
 	defer s.filters.release()
-	var hashes []uint64
+	var all []*idArray
 	for _, col := range slices.Sorted(maps.Keys(s.filters.columns)) {
-		c := s.filters.columns[col]
-		if col >= len(dicts) || dicts[col] == nil || c.top >= dicts[col].Len() {
-			continue
-		}
-		for _, ids := range c.arrays {
-			ids.sample.Dict = dicts[col]
-			if !bloom.LooksLikeIDs(ids.sample, ids.count) {
-				continue
-			}
-			hashes = hashes[:0]
-			text, code := 0, uint32(0)
-			for rest := ids.codes; len(rest) > 0; {
-				step, n := binary.Uvarint(rest)
-				code, rest = code+uint32(step), rest[n:]
-				id := dicts[col].Value(code)
-				hashes = append(hashes, bloom.AddString(0, id))
-				text += len(id)
-			}
-			// The chunk's part of the dictionary counts too. Ids are packed to about half.
-			ids.size += text / 2 * min(c.top, c.count) / c.count / filterShare
-			if frame := ids.frame(hashes); frame != nil {
-				entry := packEntry{ids.id.Name(s.id), int64(len(frame))}
-				if err := s.storeFilters([]packEntry{entry}, Pad(frame)); err != nil {
-					return err
-				}
-			}
+		if c := s.filters.columns[col]; col < len(dicts) && dicts[col] != nil && c.top < dicts[col].Len() {
+			all = append(all, c.arrays...)
 		}
 	}
-	return nil
+	if len(all) == 0 {
+		return nil
+	}
+	return s.team.Do(func(w *schedule.Worker) error {
+		return s.team.Each(w, len(all), func(i int) error {
+			ids := all[i]
+			frame := ids.codedFrame(dicts[ids.id.Col], s.filters.columns[ids.id.Col])
+			if frame == nil {
+				return nil
+			}
+			return s.storeFilters([]packEntry{{ids.id.Name(s.id), int64(len(frame))}}, Pad(frame))
+		})
+	})
+}
+
+// codedFrame is frame for one of the arrays of c, which have codes of a dictionary.
+func (ids *idArray) codedFrame(dict *column.Dict, c *codedIDs) []byte {
+	if ids.sample.Dict = dict; !bloom.LooksLikeIDs(ids.sample, ids.count) {
+		return nil
+	}
+	buffer := hashBuffers.Get().(*[]uint64)
+	defer hashBuffers.Put(buffer)
+	hashes, text, code := slices.Grow((*buffer)[:0], ids.count), 0, uint32(0)
+	for rest := ids.codes; len(rest) > 0; {
+		step, n := binary.Uvarint(rest)
+		code, rest = code+uint32(step), rest[n:]
+		id := dict.Value(code)
+		hashes = append(hashes, bloom.AddString(0, id))
+		text += len(id)
+	}
+	*buffer = hashes
+	// The chunk's part of the dictionary counts too. Ids are packed to about half.
+	ids.size += text / 2 * min(c.top, c.count) / c.count / filterShare
+	return ids.frame(hashes)
 }
 
 func (s *directorySink) storeFilters(entries []packEntry, frames []byte) error {

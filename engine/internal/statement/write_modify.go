@@ -19,6 +19,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/system/schedule"
+	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/access"
 	"github.com/eau2db/eau2/internal/tables/names"
 	"github.com/eau2db/eau2/internal/types/sqltype"
@@ -238,7 +240,7 @@ func (m *modifier) commit() (err error) {
 		deleted, err = &m.updater.Deleted, m.commitPatch()
 	}
 	if err == nil && deleted.Len() > 0 {
-		err = m.tx.Delete(m.ctx, m.table, deleted)
+		err = m.tx.Delete(m.core.deleting(m.ctx, deleted), m.table, deleted)
 	}
 	if err == nil && m.w != nil && (m.w.Len() > 0 || m.tx == nil) {
 		err = m.w.Commit(m.ctx)
@@ -521,4 +523,19 @@ func (m *modifier) identities(given *vector.Vec, b *vector.Batch) (*vector.Vec, 
 		}
 	}
 	return v, nil
+}
+
+// deleting returns the context for cluster.Tx.Delete. It has threads if the rows are many. Each may
+// read a column of a chunk, to count its NULLs.
+func (c *Core) deleting(ctx context.Context, rows *cluster.RowSet) context.Context {
+	if rows.Len() <= column.ChunkRows {
+		return ctx
+	}
+	o := c.Runner.Options(ctx)
+	threads := o.ThreadCount()
+	if o.Memory != nil {
+		threads = schedule.Workers(threads, o.Memory.Limit(), column.ChunkText)
+	}
+	schedule.Pause(ctx) // the team takes turns of its own
+	return task.WithTeam(ctx, task.NewTeam(ctx, threads))
 }
