@@ -79,3 +79,36 @@ func TestSnappyEndsAnywhereInAWindow(t *testing.T) {
 		}
 	}
 }
+
+func TestSnappyPartsAreDecompressedAlone(t *testing.T) {
+	if !fast || neon {
+		t.Skip("the decoder is only for amd64")
+	}
+	r := rand.New(rand.NewSource(1))
+	for range 100 {
+		var parts [][]byte
+		var src []byte
+		for range 3 {
+			part := repetitive(r, 1+r.Intn(1<<r.Intn(17)))
+			block := snappy.Encode(nil, part)
+			_, head := binary.Uvarint(block)
+			parts, src = append(parts, part), append(src, block[head:]...)
+		}
+		for _, want := range parts {
+			got := padded(make([]byte, len(want)))
+			read, ok := SnappyPart(got, padded(src))
+			if !ok || !bytes.Equal(got, want) {
+				t.Fatalf("%d bytes differ", len(want))
+			}
+			if _, ok := SnappyPart(got, padded(src[:r.Intn(read)])); ok {
+				t.Fatalf("%d bytes come from too few", len(want))
+			}
+			src = src[read:]
+		}
+	}
+	for name, src := range map[string][]byte{"before": {0, 'a', 1, 2}, "across": {0, 'a', 1 | 1<<2, 1}} {
+		if _, ok := SnappyPart(padded(make([]byte, 5)), padded(src)); ok {
+			t.Errorf("a copy %s the part is accepted", name)
+		}
+	}
+}

@@ -103,16 +103,20 @@ type Size struct {
 	Kept    int64 // pages and dictionaries, which are kept for the next chunk if there is room
 	Scratch int64 // what only the read needs, and the next column uses again
 	Shared  int64 // the pages that the workers in a row group share; 0 if that is a single chunk
+	Whole   bool  // reading a chunk in ranges would take longer
 }
 
 // Max returns the size that suffices for both.
 func (s Size) Max(o Size) Size {
-	return Size{max(s.Array, o.Array), max(s.Kept, o.Kept), max(s.Scratch, o.Scratch), max(s.Shared, o.Shared)}
+	return Size{
+		max(s.Array, o.Array), max(s.Kept, o.Kept), max(s.Scratch, o.Scratch), max(s.Shared, o.Shared),
+		s.Whole || o.Whole,
+	}
 }
 
 // Add returns the size for reading one after the other.
 func (s Size) Add(o Size) Size {
-	return Size{s.Array + o.Array, s.Kept + o.Kept, max(s.Scratch, o.Scratch), s.Shared + o.Shared}
+	return Size{s.Array + o.Array, s.Kept + o.Kept, max(s.Scratch, o.Scratch), s.Shared + o.Shared, s.Whole || o.Whole}
 }
 
 // WorkerBytes returns the memory of a worker whose columns together have a size.

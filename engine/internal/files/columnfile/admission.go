@@ -44,6 +44,18 @@ func (r *fileCursor) admits(c *fileColumn, chunk int) bool {
 	return reads.count%evictingReads == 0 && f.EvictUnused != nil && f.EvictUnused(reads.since)
 }
 
+// mayAdmit reports whether admits could be true for the next read. It counts nothing.
+func (r *fileCursor) mayAdmit(c *fileColumn, chunk int) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	reads := c.reads[chunk]
+	if r.query == 0 || r.query != reads.query {
+		reads.count++
+	}
+	isFirstCopy := reads.count == 1 && r.policy.Copying
+	return r.policy.KeepColumns && !isFirstCopy && r.file.isWorthCaching(reads)
+}
+
 // wouldAdmit is admits for an idle engine. It counts and evicts nothing.
 func (f *File) wouldAdmit(c *fileColumn, chunk int) bool {
 	c.mu.Lock()

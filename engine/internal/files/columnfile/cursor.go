@@ -21,6 +21,9 @@ type fileCursor struct {
 	query    uint64
 	caches   bool                     // the current read
 	defers   bool                     // likewise; see File.defersCodes
+	inRanges bool                     // likewise
+	ranged   map[int]*rangedChunk     // keyed by column
+	rows     []int32                  // see rowsOf
 	decoders map[int]*parquet.Decoder // keyed by column
 	kept     map[int]int64            // what each of them keeps for the next chunk
 	allKept  int64
@@ -50,7 +53,10 @@ func (r *fileCursor) Expect(int64) {}
 
 // Cursor returns a cursor, which caches what it reads if the CachePolicy of ctx says so.
 func (f *File) Cursor(ctx context.Context) column.Cursor {
-	return &fileCursor{file: f, policy: CachePolicyOf(ctx), decoders: map[int]*parquet.Decoder{}, kept: map[int]int64{}}
+	return &fileCursor{
+		file: f, policy: CachePolicyOf(ctx),
+		decoders: map[int]*parquet.Decoder{}, kept: map[int]int64{}, ranged: map[int]*rangedChunk{},
+	}
 }
 
 // Column returns a column of a chunk.
@@ -75,6 +81,7 @@ func (r *fileCursor) Close() {
 	}
 	clear(r.decoders)
 	clear(r.kept)
+	clear(r.ranged)
 	r.allKept = 0
 }
 
@@ -91,16 +98,13 @@ func (r *fileCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*c
 		c.repeatLosses(ctx, chunk)
 	} else {
 		r.caches, r.defers = r.admits(c, chunk), f.defersCodes()
-		f.wasRead.Store(true)
+		delete(r.ranged, col) // the decoder may have the memory of its rows
 		// A query that is repeated finds the column in memory, unless it needs only a few rows.
-		if r.caches && (len(rows) > f.ChunkRows(chunk)/64 || len(rows) > 16 && c.askedAgain(chunk)) {
+		if r.caches && (len(rows) > f.ChunkRows(chunk)/64 || len(rows) > fewRows && c.askedAgain(chunk)) {
 			some = nil
 		}
-		completes := r.policy.KeepColumns && !r.policy.Copying && f.Incomplete != nil
-		staysUncached := !r.caches && rows == nil || len(some) > 16
-		if completes && staysUncached {
-			c.asked.Store(chunk, true)
-			f.Incomplete.Store(true)
+		if !r.caches && rows == nil || len(some) > fewRows {
+			r.leaveForIdle(c, chunk)
 		}
 		var err error
 		began := time.Now()
@@ -123,6 +127,17 @@ func (r *fileCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*c
 	return c.complete(a, f.Chunks()), nil
 }
 
+// fewRows is the number of rows for which a chunk is not worth caching.
+const fewRows = 16
+
+// leaveForIdle asks Complete to cache a chunk, if the statement works for later ones.
+func (r *fileCursor) leaveForIdle(c *fileColumn, chunk int) {
+	if f := r.file; r.policy.KeepColumns && !r.policy.Copying && f.Incomplete != nil {
+		c.asked.Store(chunk, true)
+		f.Incomplete.Store(true)
+	}
+}
+
 // repeatLosses tells a query what was lost when a cached chunk was decoded.
 func (c *fileColumn) repeatLosses(ctx context.Context, chunk int) {
 	if lost, ok := c.lost.Load(chunk); ok {
@@ -137,7 +152,9 @@ func (r *fileCursor) decode(ctx context.Context, c *fileColumn, chunk, col int, 
 		d = parquet.NewDecoder()
 		d.KeepsUUIDs, d.Intervals = true, &r.intervals
 		r.decoders[col] = d
+		r.file.wasRead.Store(true)
 	}
+	d.InRanges = r.inRanges
 	defer r.limitKept(col, d)
 	if col >= r.file.width {
 		return r.file.decodeTimes(ctx, d, chunk, col-r.file.width, rows)

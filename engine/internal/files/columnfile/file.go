@@ -54,6 +54,7 @@ var (
 	_ contract.BufferedTable = (*File)(nil)
 	_ contract.GroupedTable  = (*File)(nil)
 	_ contract.HintedCursor  = (*fileCursor)(nil)
+	_ contract.RangeCursor   = (*fileCursor)(nil)
 )
 
 // fileColumn is a column of a File, since it was last evicted. The codes of its strings never
@@ -66,6 +67,7 @@ type fileColumn struct {
 	asked    sync.Map // the chunks that were read, but not cached
 	lost     sync.Map // the []loss.Loss of the cached chunks that have some
 	judged   sync.Once
+	isJudged atomic.Bool
 	sampled  sync.Once
 	sample   [2]int      // see CountDistinct
 	repeats  atomic.Bool // all strings should go to dict, as judged by one chunk

@@ -48,7 +48,10 @@ func (f *File) sharesStrings(c *fileColumn, a *column.Array, forLater bool) bool
 	if forLater && f.rows <= 2*column.ChunkRows && a.Layout != column.UUIDs {
 		c.repeats.Store(true)
 	}
-	c.judged.Do(func() { c.repeats.CompareAndSwap(false, c.repeats.Load() || repeats(a)) })
+	c.judged.Do(func() {
+		c.repeats.CompareAndSwap(false, c.repeats.Load() || repeats(a))
+		c.isJudged.Store(true)
+	})
 	return c.repeats.Load()
 }
 

@@ -167,3 +167,11 @@ type timedCursor struct {
 func (c timedCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*column.Array, error) {
 	return c.fileCursor.Read(ctx, chunk, c.table.source(chunk, col), rows)
 }
+
+func (c timedCursor) ReadRange(ctx context.Context, chunk, col, lo, n int, rows []int32) (*column.Array, error) {
+	return c.fileCursor.ReadRange(ctx, chunk, c.table.source(chunk, col), lo, n, rows)
+}
+
+func (c timedCursor) Seekable(chunk, col int) bool {
+	return c.fileCursor.Seekable(chunk, c.table.source(chunk, col))
+}

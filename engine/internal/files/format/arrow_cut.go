@@ -220,5 +220,5 @@ func (r *arrowReader) ColumnSize(col int) buffers.Size {
 	if col >= len(r.fields) {
 		col = r.leaves[col-len(r.fields)].Col
 	}
-	return buffers.Size{Array: r.sizes[col], Scratch: 2*r.sizes[col] + r.recordSize}
+	return buffers.Size{Array: r.sizes[col], Scratch: 2*r.sizes[col] + r.recordSize, Whole: true}
 }

@@ -153,6 +153,10 @@ func (f *File) sizeOf(n *node, c *columnChunk, array int64, rows, parts int) buf
 	if parts > 1 {
 		s.Shared = (plain + c.size) / int64(max(c.pages/2, 1))
 	}
+	// These encodings are decoded from the beginning of a page. And the ranges of a page with
+	// many chunks would be decompressed again by the workers that look for the later ones.
+	const others = 1<<deltaBinary | 1<<deltaLength | 1<<deltaArray | 1<<byteStreamSplit
+	s.Whole = c.encodings&others != 0 || c.limited != nil || parts > 1 && f.quirks.onePage
 	return s
 }
 
@@ -161,7 +165,9 @@ func (f *File) ColumnSize(col int) (s buffers.Size) {
 	if f.sizes == nil || f.columns[col].take == magnitude {
 		return s
 	}
-	for _, n := range f.columns[col].appendLeaves(nil) {
+	c := f.columns[col]
+	s.Whole = c.isNested() || c.take == lengths || c.isIntervalPart()
+	for _, n := range c.appendLeaves(nil) {
 		s = s.Add(f.sizes[n.leaf])
 	}
 	return s

@@ -27,6 +27,9 @@ type Decoder struct {
 	ShareAll bool
 	// KeepsUUIDs lets Decode return the layout column.UUIDs, unless ShareAll is set.
 	KeepsUUIDs bool
+	// InRanges says that the rows for Decode are those of one of the ascending ranges of a chunk. The
+	// pages are then kept for the next. It is slow for a column whose Size is Whole.
+	InRanges bool
 	// Intervals, if not nil, is shared by the Decoders of one goroutine.
 	Intervals *Intervals
 	// Sieve and Rows are memory for a caller that leaves out deleted rows.
@@ -71,7 +74,7 @@ func NewDecoder() *Decoder { return decoders.Get().(*Decoder) }
 func (d *Decoder) Close() {
 	d.close()
 	d.Shared, d.ShareAll, d.place, d.file, d.own = nil, false, place{}, nil, nil
-	d.KeepsUUIDs, d.Intervals, d.limited = false, nil, nil
+	d.KeepsUUIDs, d.InRanges, d.Intervals, d.limited, d.blocks.index = false, false, nil, nil, nil
 	decoders.Put(d)
 }
 
@@ -79,6 +82,7 @@ func (d *Decoder) Close() {
 func (d *Decoder) Kept() int64 {
 	v := &d.dict
 	bytes := cap(d.dictPage) + 8*(cap(v.own)+cap(v.floats)+cap(v.start)) + 4*cap(d.mapping)
+	bytes += cap(d.blocks.head) + cap(d.blocks.tail)
 	if d.own != nil {
 		bytes += len(d.dictPage)
 	}
@@ -94,6 +98,7 @@ func (d *Decoder) Forget() {
 	if page := d.dictPage; page != nil {
 		dictPages.Put(&page)
 	}
+	d.blocks = pagePlace{}
 	d.place, d.dict, d.dictPage, d.own, d.mapping = place{}, values{}, nil, nil, nil
 }
 
@@ -112,7 +117,8 @@ func (f *File) Decode(ctx context.Context, d *Decoder, chunk, col int, rows []in
 			if err := f.read(ctx, d, chunk, col, rows, s.Times.Unit, func() { a = d.array(false) }); err != nil {
 				return nil, err
 			}
-			if a.Stats.Nulls < int64(a.N) && a.Stats.Min.Int >= s.Times.Lo && a.Stats.Max.Int <= s.Times.Hi {
+			isNull := a.Stats.Nulls == int64(a.N) // as strings, a range would begin the row group again
+			if isNull && d.InRanges || !isNull && a.Stats.Min.Int >= s.Times.Lo && a.Stats.Max.Int <= s.Times.Hi {
 				a.Type, a.Stats.Times, a.Stats.Min, a.Stats.Max = column.String, s.Times, s.Min, s.Max
 				return a, nil
 			}
@@ -120,9 +126,13 @@ func (f *File) Decode(ctx context.Context, d *Decoder, chunk, col int, rows []in
 	}
 	d.wantsUUIDs = d.KeepsUUIDs && !d.ShareAll
 	defer func() { d.wantsUUIDs = false }()
-	err = f.read(ctx, d, chunk, col, rows, 0, func() { a = d.array(rows != nil) })
+	some := rows != nil && !(d.InRanges && len(rows) >= minRows && isRange(rows))
+	err = f.read(ctx, d, chunk, col, rows, 0, func() { a = d.array(some) })
 	return a, err
 }
+
+// isRange reports whether some rows, which ascend, have no gap.
+func isRange(rows []int32) bool { return int(rows[len(rows)-1]-rows[0]) == len(rows)-1 }
 
 // decodeNested is Decode for a nested column or leaf.
 func (f *File) decodeNested(ctx context.Context, d *Decoder, chunk, col int, rows []int32) (a *column.Array, err error) {
@@ -176,7 +186,11 @@ func (f *File) read(ctx context.Context, d *Decoder, chunk, col int, rows []int3
 func (f *File) try(ctx context.Context, d *Decoder, chunk, col int, rows []int32, numbers times.Unit, finish func()) error {
 	n, p := f.columns[col], f.chunks[chunk]
 	d.reset()
-	if to := (place{f, col, p.group, numbers, d.ShareAll, d.Shared}); d.place != to || d.row > p.lo {
+	first := p.lo
+	if d.chunkRows = p.n; rows != nil && n.take != lengths {
+		first += int(rows[0])
+	}
+	if to := (place{f, col, p.group, numbers, d.ShareAll, d.Shared}); d.place != to || d.row > first {
 		if numbers != 0 {
 			n = new(*n)
 			n.numbers = numbers
@@ -226,14 +240,18 @@ func (d *Decoder) flat(ctx context.Context, p chunk, rows []int32) error {
 			lo = to
 			if rows != nil {
 				k, _ := slices.BinarySearch(rows, int32(to-p.lo))
-				d.picks = resize(d.picks, k)
-				kernel.Affine32(d.picks, rows[:k], 1, uint32(p.lo-from))
-				picks, to, rows = d.picks, p.lo+int(rows[k-1])+1, rows[k:]
+				if !d.InRanges || !isRange(rows[:k]) {
+					d.picks = resize(d.picks, k)
+					kernel.Affine32(d.picks, rows[:k], 1, uint32(p.lo-from))
+					picks = d.picks
+				}
+				to, rows = p.lo+int(rows[k-1])+1, rows[k:]
 				if len(rows) > 0 {
 					lo = p.lo + int(rows[0])
 				}
 			}
 			shared := d.row < p.lo || end > p.lo+p.n || d.isLarge(h)
+			shared = shared || d.InRanges && to-from < h.values
 			if err := d.addPage(ctx, h, from-d.row, to-d.row, picks, shared, lo == hi); err != nil {
 				return err
 			}
@@ -248,7 +266,7 @@ func (d *Decoder) flat(ctx context.Context, p chunk, rows []int32) error {
 }
 
 // addPage collects the rows lo to hi of a page, or those of them that picks has, counted from lo.
-// shared says that other chunks have rows in the page, too, and last that no other page follows.
+// shared says that other chunks or ranges have rows in the page, and last that no other follows.
 func (d *Decoder) addPage(
 	ctx context.Context, h pageHeader, lo, hi int, picks []uint32, shared, last bool,
 ) (err error) {
@@ -256,11 +274,8 @@ func (d *Decoder) addPage(
 	if !coded {
 		d.expand()
 	}
-	var index *pageIndex
-	if shared {
-		index = d.indexOf(h)
-	}
-	page, err := d.pageData(ctx, h, index, hi, picks, shared)
+	inBlocks := shared && d.readsBlocks(h, d.InRanges)
+	page, err := d.pageData(ctx, h, hi, picks, shared, inBlocks)
 	if err != nil {
 		return err
 	}
@@ -277,12 +292,11 @@ func (d *Decoder) addPage(
 		return err
 	}
 	strings := h.encoding == plain && d.node.kind == byteArrays
-	if index != nil && n > 0 {
-		if data, skip, err = d.someValues(ctx, h, index, len(page)-len(data), skip, n, strings && picks == nil); err != nil {
+	if inBlocks {
+		data, skip, err = d.someValues(ctx, h, len(page)-len(data), skip, n, strings && picks == nil)
+		if err != nil {
 			return err
 		}
-	} else if index != nil {
-		skip = 0
 	}
 	// Strings are moved while the look at their lengths has them in the processor's cache.
 	const step = 512
@@ -303,14 +317,14 @@ func (d *Decoder) addPage(
 	return nil
 }
 
-// pageData returns a page for addPage, at least up to the row hi. With an index that may be only
+// pageData returns a page for addPage, at least up to the row hi. In blocks that may be only
 // its levels.
 func (d *Decoder) pageData(
-	ctx context.Context, h pageHeader, index *pageIndex, hi int, picks []uint32, shared bool,
+	ctx context.Context, h pageHeader, hi int, picks []uint32, shared, inBlocks bool,
 ) (data []byte, err error) {
 	switch {
-	case index != nil:
-		return d.levelBlocks(ctx, index, h)
+	case inBlocks:
+		return d.levelBlocks(ctx, h)
 	case shared, d.node.word > shapes.OnlyWord: // the other word has the same pages
 		return d.hold(ctx, h)
 	case !h.encoding.coded() && d.node.kind == byteArrays && picks == nil:
@@ -333,15 +347,18 @@ func (d *Decoder) pageData(
 // someValues is valueBlocks in the memory of d. all says that these are strings, and all of them
 // are collected. Many of these lie behind those so far, as in pageData.
 func (d *Decoder) someValues(
-	ctx context.Context, h pageHeader, index *pageIndex, start, skip, n int, all bool,
+	ctx context.Context, h pageHeader, start, skip, n int, all bool,
 ) (data []byte, skipped int, err error) {
+	if n == 0 {
+		return nil, 0, nil
+	}
 	size := h.size*n/h.values + 3*blockBytes
 	if !all || size < indexedBytes/2 {
-		d.body, data, skipped, err = d.valueBlocks(ctx, index, h, d.body[:0], start, skip, n)
+		d.body, data, skipped, err = d.valueBlocks(ctx, h, d.body[:0], start, skip, n)
 		return data, skipped, err
 	}
 	kept := len(d.text)
-	text, data, skipped, err := d.valueBlocks(ctx, index, h, grow(d.text, size)[:kept+padding], start, skip, n)
+	text, data, skipped, err := d.valueBlocks(ctx, h, grow(d.text, size)[:kept+padding], start, skip, n)
 	if err == nil {
 		d.text = text[:kept]
 	}
@@ -357,22 +374,16 @@ func (d *Decoder) addLevels(
 	if first := defs; most == 0 || first.equal(hi, most) == hi {
 		return lo, hi - lo, picks, nil
 	}
-	var passed passedLevels
-	if d.passed.page == h.at && d.passed.rows <= lo {
-		passed = d.passed
-		passed.run.b = defs.b[len(defs.b)-passed.rest:]
-		defs = passed.run
-	}
-	skip, ok := defs.count(lo-passed.rows, most)
+	passed := d.passedLevels.resume(&defs, h.at, lo)
+	skip, ok := defs.count(lo-passed.n, most)
 	if d.levels = resize(d.levels, hi-lo); !ok || !defs.read(d.levels) {
 		return 0, 0, nil, damaged("a page has too few levels")
 	}
 	for i := 0; most > 1 && i < hi-lo; i++ {
 		d.levels[i] = one(d.levels[i] == most)
 	}
-	skip, n = skip+passed.values, int(kernel.Sum(d.levels))
-	d.passed = passedLevels{h.at, hi, skip + n, len(defs.b), defs}
-	d.passed.run.b = nil
+	skip, n = skip+passed.equal, int(kernel.Sum(d.levels))
+	d.passedLevels = defs.passed(h.at, hi, skip+n)
 	if rows := hi - lo; n < rows {
 		if picks != nil {
 			rows, picks = len(picks), pickValues(picks, d.levels)

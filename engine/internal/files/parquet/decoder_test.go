@@ -202,6 +202,9 @@ func TestDecoderGivesWhatWasWritten(t *testing.T) {
 				if got, err := decoded(f, d, c, col, rows); err != nil || !slices.Equal(got, some) {
 					t.Fatalf("seed %d: %d rows of chunk %d, column %d differ: %v", seed, len(rows), c, col, err)
 				}
+				if got, err := decodedInRanges(r, f, d, c, col, rows); err != nil || !slices.Equal(got, some) {
+					t.Fatalf("seed %d: the ranges of chunk %d, column %d differ: %v", seed, c, col, err)
+				}
 				if d.own != nil && len(slices.Compact(slices.Sorted(slices.Values(d.own.Strings())))) < d.own.Len() {
 					t.Fatalf("seed %d: the dictionary of column %d repeats a string", seed, col)
 				}

@@ -116,6 +116,32 @@ func (h *hybrid) equal(n int, v uint32) int {
 	return min(n, h.left)
 }
 
+// passedRuns says how far a hybrid in a page has been read, whose bytes may move meanwhile.
+type passedRuns struct {
+	page     int64 // its offset
+	n, equal int   // the numbers so far, and how many of them the caller counts
+	rest     int   // the unread bytes
+	run      hybrid
+}
+
+// passed returns the state of h after n numbers.
+func (h hybrid) passed(page int64, n, equal int) passedRuns {
+	rest := len(h.b)
+	h.b = nil
+	return passedRuns{page, n, equal, rest, h}
+}
+
+// resume moves h, which is new, to p if that is in a page and not beyond n numbers. It returns how
+// far h is then.
+func (p passedRuns) resume(h *hybrid, page int64, n int) passedRuns {
+	if p.page != page || p.n > n {
+		return passedRuns{}
+	}
+	p.run.b = h.b[len(h.b)-p.rest:]
+	*h = p.run
+	return p
+}
+
 // fill sets all of dst to v.
 func fill(dst []uint32, v uint32) {
 	if len(dst) < 8 {

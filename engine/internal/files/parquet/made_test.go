@@ -23,6 +23,7 @@ type madeColumn struct {
 	pages []madePage
 	codec codec
 	stats madeStats
+	pack  func(body []byte) []byte // in place of that of the codec; may be nil
 }
 
 // madePage has a digit for each level of its values, and the values that are not NULL as plain
@@ -182,7 +183,10 @@ func appendRuns(b []byte, levels string) []byte {
 
 // appendPage appends a page without a checksum, so that fuzzing can change it.
 func appendPage(b []byte, c codec, values int, body []byte) []byte {
-	packed := c.pack(nil, body, 0)
+	return appendPackedPage(b, values, body, c.pack(nil, body, 0))
+}
+
+func appendPackedPage(b []byte, values int, body, packed []byte) []byte {
 	t := thriftWriter{b: b}
 	t.begin()
 	t.int32(1, int(dataPage))
@@ -216,7 +220,12 @@ func (m made) file(t testing.TB) []byte {
 				values = m.rows
 			}
 			chunk.values += int64(values)
-			b = appendPage(b, c.codec, values, append(appendRuns(appendRuns(nil, p.reps), p.defs), p.values...))
+			body := append(appendRuns(appendRuns(nil, p.reps), p.defs), p.values...)
+			if c.pack != nil {
+				b = appendPackedPage(b, values, body, c.pack(body))
+			} else {
+				b = appendPage(b, c.codec, values, body)
+			}
 		}
 		chunk.size = int64(len(b)) - chunk.data
 	}

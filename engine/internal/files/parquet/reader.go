@@ -37,17 +37,15 @@ type reader struct {
 	heldBytes int
 	mapped    *buffers.Mapped // in place of held, for a large page; may be nil
 	mappedAt  int64
-	passed    passedLevels
+
+	// These let a read continue in the page of the one before.
+	chunkRows                 int // those of the current chunk
+	last                      pageHeader
+	lastEnd                   int64 // the end of that header; 0 if there is none
+	blocks                    pagePlace
+	passedLevels, passedCodes passedRuns
 
 	*scratch // nil between reads
-}
-
-// passedLevels says how far the definition levels of a page have been read.
-type passedLevels struct {
-	page         int64 // its offset
-	rows, values int
-	rest         int    // the unread bytes
-	run          hybrid // without them
 }
 
 // scratch is the memory that a read needs only while it runs. Since all columns and files share it,
@@ -96,7 +94,8 @@ func recovering(read func() error) (err error) {
 func (r *reader) open(f *File, n *node, group int) {
 	r.close()
 	c := &f.groups[group].columns[n.leaf]
-	r.limited, r.row, r.passed = c.limited, 0, passedLevels{}
+	r.limited, r.row, r.lastEnd = c.limited, 0, 0
+	r.blocks.at, r.passedLevels.page, r.passedCodes.page = 0, 0, 0
 	r.file, r.node, r.codec, r.at, r.end, r.left = f, n, c.codec, c.start(), c.start()+c.size, c.values
 	r.entries = -1
 	r.dict.reset()
@@ -131,6 +130,10 @@ func (r *reader) next(ctx context.Context) (pageHeader, error) {
 
 // header reads a page header, and moves to the end of it.
 func (r *reader) header() (pageHeader, error) {
+	if r.lastEnd > 0 && r.last.at == r.at {
+		r.at = r.lastEnd
+		return r.last, nil
+	}
 	for size := int64(shortHeader); ; size *= 16 {
 		size = min(size, r.end-r.at)
 		if size <= 0 {
@@ -150,6 +153,7 @@ func (r *reader) header() (pageHeader, error) {
 			if h.values > maxValues {
 				return h, damaged("a page has %d values", h.values)
 			}
+			r.last, r.lastEnd = h, r.at
 			return h, nil
 		}
 		if size == r.end-r.at {
@@ -310,9 +314,11 @@ func (r *reader) values(h pageHeader, data []byte, skip, n int, picks []uint32) 
 	}
 	from := len(r.codes)
 	r.codes = resize(r.codes, from+n)
-	if c := (hybrid{b: data[1:], width: uint(data[0])}); !c.skip(skip) || !c.read(r.codes[from:]) {
+	c := hybrid{b: data[1:], width: uint(data[0])}
+	if passed := r.passedCodes.resume(&c, h.at, skip); !c.skip(skip-passed.n) || !c.read(r.codes[from:]) {
 		return damaged("a page has too few codes")
 	}
+	r.passedCodes = c.passed(h.at, skip+n, 0)
 	if picks != nil {
 		r.codes = r.codes[:from+len(pick(r.codes[from:], r.codes[from:], picks))]
 	}

@@ -1,0 +1,111 @@
+package columnfile
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/files/fileset"
+)
+
+// A chunk of a local Parquet file that will not be cached is decoded in ranges. Each worker then
+// touches a tenth of the memory, and its operators find the rows in the processor's cache.
+
+// rangedChunk is the chunk of which a cursor reads the ranges of a column.
+type rangedChunk struct {
+	chunk int
+	rows  int           // those that were read so far
+	whole *column.Array // all rows, if they had to be decoded at once; may be nil
+}
+
+// Seekable implements contract.RangeCursor.
+func (r *fileCursor) Seekable(chunk, col int) bool {
+	f, c := r.file, r.file.columns[col].Load()
+	if f.isRemote || col >= f.width || r.policy.Copying && f.numbers()[col] != nil {
+		return false
+	}
+	size := f.sizeOf([]int{col})
+	keepsPages := (size.Kept+size.Scratch)*int64(len(f.Fields())) <= f.limits.Large() // see limitKept
+	if size.Whole || size.Array == 0 || !keepsPages {
+		return false
+	}
+	return c.cached(chunk) == nil && !r.mayAdmit(c, chunk)
+}
+
+// ReadRange implements contract.RangeCursor. Only a whole chunk is cached.
+func (r *fileCursor) ReadRange(ctx context.Context, chunk, col, lo, n int, rows []int32) (_ *column.Array, err error) {
+	f, c := r.file, r.file.columns[col].Load()
+	if n == f.ChunkRows(chunk) {
+		return r.Read(ctx, chunk, col, rows)
+	}
+	k := r.ranged[col]
+	if k == nil || k.chunk != chunk {
+		k = &rangedChunk{chunk: chunk}
+		if r.ranged[col] = k; r.policy.KeepColumns {
+			c.countRead(chunk, r.query)
+		}
+	}
+	if k.whole == nil {
+		a, err := r.decodeRange(ctx, k, col, lo, n, rows)
+		if err != nil || k.whole == nil {
+			return a, err
+		}
+	}
+	if rows != nil {
+		return k.whole.Gather(rows), nil
+	}
+	return k.whole.Slice(lo, n), nil
+}
+
+// decodeRange returns the result of ReadRange, or sets k.whole.
+func (r *fileCursor) decodeRange(
+	ctx context.Context, k *rangedChunk, col, lo, n int, rows []int32,
+) (*column.Array, error) {
+	f, c, some := r.file, r.file.columns[col].Load(), rows
+	if rows == nil {
+		some = r.rowsOf(lo, n)
+	}
+	if k.rows <= fewRows && k.rows+len(some) > fewRows {
+		r.leaveForIdle(c, k.chunk)
+	}
+	k.rows += len(some)
+	r.caches, r.inRanges = false, true
+	began, lost := time.Now(), loss.With(ctx, &r.lost)
+	a, err := r.decode(lost, c, k.chunk, col, some)
+	r.inRanges = false
+	mayShare := err == nil && rows == nil && slices.Contains(r.coded, col)
+	if mayShare && (c.repeats.Load() || !c.isJudged.Load() && isShort(a)) { // see sharesStrings
+		r.lost.Take()
+		a, err = r.decode(lost, c, k.chunk, col, nil)
+	}
+	if err != nil {
+		return nil, fileset.Wrap("read", f.name, err)
+	}
+	c.decoded(k.chunk, f.ChunkRows(k.chunk), a, time.Since(began))
+	loss.From(ctx).Merge(r.lost.Take()...)
+	if a = c.complete(a, f.Chunks()); a.N > len(some) {
+		k.whole = a
+	}
+	return a, nil
+}
+
+// rowsOf returns the n rows from lo on. All columns of a range use the same list.
+func (r *fileCursor) rowsOf(lo, n int) []int32 {
+	if len(r.rows) != n || int(r.rows[0]) != lo {
+		rows := slices.Grow(r.rows[:0], n)[:n]
+		for i := range rows {
+			rows[i] = int32(lo + i)
+		}
+		r.rows = rows
+	}
+	return r.rows
+}
+
+// Narrow, Size, ExpectChunks, ExpectCopies and Limit do nothing: the chunks were cut for the budget.
+func (*fileCursor) Narrow(int, int, int, []string, []uint64) {}
+func (*fileCursor) Size(int, int, int, int) int64            { return 0 }
+func (*fileCursor) ExpectChunks([]int)                       {}
+func (*fileCursor) ExpectCopies()                            {}
+func (*fileCursor) Limit(int64)                              {}
