@@ -13,9 +13,10 @@
 // Every batch has Seq, the sequence number of its morsel. The sinks that need the order of the rows
 // restore it by Seq: the stream, LIMIT, and ORDER BY for rows with equal keys.
 //
-// Morsels are smaller where each row is much work, as before a nested loop or UNNEST. A recursion
-// runs one plan in each round. It keeps the workers of streaming operators, and the build sides
-// and rows that do not change (loop.go).
+// Morsels are smaller where each row is much work, as before a nested loop or UNNEST. Before a
+// breaker, the workers spread over the row groups of a file (scan_groups.go). A recursion runs one
+// plan in each round. It keeps the workers of streaming operators, and the build sides and rows
+// that do not change (loop.go).
 //
 // A join whose key has failed goes on without that row. The query then runs a check, which raises
 // the error unless other joins drop the row (join_check.go).

@@ -49,6 +49,7 @@ type scan struct {
 	prefetcher *prefetcher // may be nil
 	mayStop    bool        // the first morsels may be all that is needed
 
+	rangeBytes int64 // what a range should unpack
 	aggregated []int // the columns of the table that are read for an aggregate, not for the filter
 
 	mu      sync.Mutex // guards the fields below
@@ -104,6 +105,9 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 	}
 	if len(src.parts) < 8*q.threads && q.threads > 1 && !q.opt.GlobalSeq && multiplies(s) {
 		src.split(32 * q.threads)
+	}
+	if src.sharers == 1 && !mayStop(s) && q.pruner == nil {
+		src.splitLastChunks(q.ctx)
 	}
 	_, spills := consumerOf(s).(spillSink)
 	aggregates := src.lends == lendAll && !spills
@@ -211,7 +215,10 @@ func (s *scan) planStages(ctx context.Context, first, chunks int) {
 		s.stages = append(s.stages, newStage(st).withStrings(st))
 	}
 	threads := len(s.workers)
-	s.complete, s.sharers = complete, 1
+	s.complete, s.sharers, s.rangeBytes = complete, 1, rangeBytes
+	if s.node.Table.Traits().ReadsFile {
+		s.rangeBytes = fileRangeBytes
+	}
 	if rows := int64(s.node.Table.ChunkRows(first)); rows > vector.Size {
 		full := max(int((s.node.Rows()+rows/2)/rows), 1) // a short last chunk keeps no worker busy
 		s.sharers = max(threads/min(chunks, full), 1)

@@ -19,6 +19,9 @@ import (
 // rangeBytes is what a range should unpack: a part of a usual second-level cache.
 const rangeBytes = 256 << 10
 
+// fileRangeBytes takes its place for a file, in which each range costs some system calls.
+const fileRangeBytes = 2 * rangeBytes
+
 // stagedChunk is a chunk that the first of its morsels reads for all.
 type stagedChunk struct {
 	mu      sync.Mutex
@@ -54,6 +57,32 @@ func (s *scan) readRanges(ctx context.Context, sw *scanWorker, p scanMorsel, lim
 	return nil
 }
 
+// splitLastChunks cuts the stored chunks into morsels that would be read while some workers have
+// none. The others stay whole: if the cache takes one, its further morsels are unpacked twice.
+func (s *scan) splitLastChunks(ctx context.Context) {
+	_, isStored := s.node.Table.(contract.RangeTable)
+	from := len(s.parts) - len(s.parts)%len(s.workers)
+	sharesReads := s.query != 0 && !s.copiesAll() // else each morsel would wait for the whole chunk
+	if !isStored || !sharesReads || from == len(s.parts) {
+		return
+	}
+	c := s.table.Cursor(ctx)
+	defer c.Close()
+	last := slices.Clone(s.parts[from:])
+	s.parts = s.parts[:from]
+	for _, p := range last {
+		splits := p.staged != nil && !p.searched && p.n > morselRows
+		for splits = splits && s.seekable(c, p.chunk); splits && p.n > morselRows; p.n -= morselRows {
+			part := p
+			part.n, part.seq = morselRows, uint64(len(s.parts))
+			s.parts, p.lo = append(s.parts, part), p.lo+morselRows
+			p.staged.morsels++
+		}
+		p.seq = uint64(len(s.parts))
+		s.parts = append(s.parts, p)
+	}
+}
+
 // copiesAll reports whether all rows go to new memory, whatever the size of a range.
 func (s *scan) copiesAll() bool { return s.lends == lendNothing && s.filter == nil }
 
@@ -66,7 +95,7 @@ func (s *scan) seekable(c column.Cursor, chunk int) bool {
 // nextSize returns the rows of the next range, by what the last one has unpacked. After a selective
 // filter that is little, and longer ranges keep the batches full.
 func (r *chunkReader) nextSize() int {
-	rows := min(int64(r.size)*rangeBytes/(r.unpacked+1), column.ChunkRows)
+	rows := min(int64(r.size)*r.scan.rangeBytes/(r.unpacked+1), column.ChunkRows)
 	return max(int(rows)/vector.Size, 2) * vector.Size
 }
 

@@ -11,6 +11,8 @@
 //
 // Decoded columns of Parquet and Arrow files are copied to huge pages while there is room
 // (file.go). The chunks of a column share up to 131,072 strings, unless those of the first
-// hardly repeat. A column of which a query needs few rows is cached by the next such query, or when
-// the engine is idle. What a query copies to a table or a file is cached only the second time.
+// hardly repeat. The first statement on a local file leaves that to the next (strings.go). A column
+// of which a query needs few rows is cached by the next such query, or when the engine is idle.
+// What a query copies to a table or a file is cached only the second time. A chunk that will not be
+// cached is decoded in ranges (cursor_ranges.go).
 package columnfile

@@ -15,7 +15,8 @@
 //
 // Small dictionaries are merged into one that grows while chunks are decoded, and whose codes stay
 // the same. A larger one remains the dictionary of its row group. A page with rows of several
-// chunks is decompressed once for the workers that read it at the same time.
+// chunks is decompressed once for the workers that read it at the same time. Of a large page with
+// plain values in Snappy, each chunk or range decompresses only its own blocks (page_index.go).
 //
 // [File.Limit] cuts the row groups into chunks by their bytes (cut.go). A page that is too large
 // for the budget lies in a mapped temporary file.

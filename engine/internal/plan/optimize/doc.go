@@ -39,9 +39,9 @@
 // several regions.
 //
 // Estimates come from statistics, and from trying each filter on up to 16,000 rows, since no
-// statistics know how many rows pass a LIKE. A Parquet or Arrow file is sampled in one chunk. If
-// both sides of a join repeat their keys, a sample also shows the frequent ones
-// (estimate_measure.go).
+// statistics know how many rows pass a LIKE. A Parquet or Arrow file is sampled in one chunk, and
+// those of a join in parallel. If both sides of a join repeat their keys, a sample also shows the
+// frequent ones (estimate_measure.go).
 //
 // dependencies.go derives what some columns determine, and whether they are a unique key. Estimates
 // take a column of a table for unique if its statistics say so. A rule needs a proof, for which the
