@@ -106,7 +106,10 @@ func (r *rowGroups) choose(from int) int {
 		if g.next == g.end {
 			continue
 		}
-		if r.room <= 0 || (g.end-g.next)*len(r.own) > g.workers*r.left {
+		if g.workers == 0 && r.room <= 0 && first >= 0 {
+			break
+		}
+		if (g.end-g.next)*len(r.own) > g.workers*r.left {
 			return i
 		}
 		if first < 0 {
