@@ -13,9 +13,9 @@ func TestManyRowsAreDeletedAlikeWithAnyThreads(t *testing.T) {
 		RowsOf(t, e, `CREATE TABLE t AS SELECT i, NULLIF(i % 7, 0) AS x FROM RANGE(600000) i`)
 		RowsOf(t, e, `DELETE FROM t WHERE i * 7919 % 1009 < 300 OR i < 140000`)
 		RowsOf(t, e, `DELETE FROM t WHERE i % 2 = 0`)
-		want := Text(t, e, `SELECT COUNT(*), COUNT(NULLIF(i % 7, 0)), SUM(i) FROM RANGE(600000) i
+		want := Text(t, e, `SELECT COUNT(*), COUNT(NULLIF(i % 7, 0)) AS n, SUM(i) FROM RANGE(600000) i
 			WHERE i * 7919 % 1009 >= 300 AND i >= 140000 AND i % 2 = 1`, false)
-		if got := Text(t, e, `SELECT COUNT(*), COUNT(x), SUM(i) FROM t`, false); got != want {
+		if got := Text(t, e, `SELECT COUNT(*), COUNT(x) AS n, SUM(i) FROM t`, false); got != want {
 			t.Errorf("with %d threads: %s, want %s", threads, got, want)
 		}
 	}
