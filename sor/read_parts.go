@@ -46,7 +46,7 @@ func (rd *reader) runWorkers(ctx context.Context, state *runningTotal, chunk int
 	g, gctx := task.WithContext(ctx)
 	var source parts
 	var start *task.SlowStart
-	workers := rd.workers
+	workers, first := rd.workers, rd.workers
 	switch {
 	case rd.o.SQL.Hooks.Hand != nil:
 		st := newStream(state, workers+1)
@@ -56,7 +56,9 @@ func (rd *reader) runWorkers(ctx context.Context, state *runningTotal, chunk int
 		r := rd.ranges(state, chunk)
 		defer rd.prefetchRanges(ctx, r).Close()
 		source, workers = r, int(min(int64(workers), r.count()))
-		if r.remote != nil && rd.o.SQL.Hooks.MayStop {
+		if r.remote == nil {
+			first = workersFor(r.end - r.pos)
+		} else if rd.o.SQL.Hooks.MayStop {
 			start = task.NewSlowStart(workers) // each would fetch a part
 		}
 	default:
@@ -69,14 +71,16 @@ func (rd *reader) runWorkers(ctx context.Context, state *runningTotal, chunk int
 			return err
 		})
 	}
-	for w := range workers {
+	var all *crew
+	all = newCrew(workers, func(w int) {
 		g.Work(gctx, func(ctx context.Context) error {
 			if !start.Wait(ctx, w) {
 				return ctx.Err()
 			}
-			return newWorker(rd).run(ctx, source, start)
+			return newWorker(rd).run(ctx, source, start, all)
 		})
-	}
+	})
+	all.growTo(first)
 	err = g.Wait()
 	return before, err
 }
@@ -95,4 +99,23 @@ func (rd *reader) runStream(ctx context.Context, st *stream, targetBytes int, la
 		st.cutter = newCutter(rd)
 	}
 	return st.run(ctx, &interrupted{ctx, text}, rd.from(), &rd.o, targetBytes)
+}
+
+// expectPart prepares the builders for the rest of the part, once enough of its rows have shown
+// what these are like. Growing step by step would touch five times as much memory.
+func (w *worker) expectPart(v *vector) {
+	const enough = 1 << 10
+	rows := int64(w.builders[0].Len())
+	if w.partBytes == 0 || rows < enough {
+		return
+	}
+	read := w.tally.bytes + int64(v.lines[v.n-1].hi+1-w.block.lo)
+	budgeted := w.partBytes / max(w.rd.schema.RowBytes, 1) * 9 / 8
+	n := min(rows*w.partBytes/read, budgeted, int64(w.most))
+	for _, b := range w.builders {
+		if int64(b.Len()) == rows { // the rows of one that has fallen behind are no sample
+			b.Expect(int(n))
+		}
+	}
+	w.partBytes = 0
 }

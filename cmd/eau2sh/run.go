@@ -204,9 +204,9 @@ func (sh *shell) loadAll(ctx context.Context, loads []load) error {
 		case errors.Is(err, engine.ErrTableExists):
 			sh.report(errors.New(l.notLoaded() + "\nwithout the file on the command line, the table is used as it is"))
 		case errors.As(err, &inStatement): // the user has not written this statement
-			sh.report(errors.New(inStatement.Msg))
+			sh.report(l.explain(errors.New(inStatement.Msg)))
 		default:
-			sh.report(err)
+			sh.report(l.explain(err))
 		}
 		if first == nil {
 			first = err
@@ -225,7 +225,7 @@ const initFile = ".eau2shrc"
 // runInit runs the init file if there is one. It reports errors, and has no other effect on the
 // shell.
 func (sh *shell) runInit(ctx context.Context) {
-	home := sh.env.getenv("HOME")
+	home := homeDir(sh.env.getenv)
 	if home == "" {
 		return
 	}
