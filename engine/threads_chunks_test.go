@@ -34,7 +34,8 @@ func TestTheLastChunksOfADirectoryGiveTheSameRowsWithAnyThreads(t *testing.T) {
 			RowsOf(t, e, `CREATE TABLE t AS SELECT * FROM `+rows)
 		}
 		for _, query := range []string{
-			`SELECT i, x FROM t WHERE k = 5`, `SELECT x, COUNT(*), SUM(k), FIRST(i), LAST(i) FROM t GROUP BY x ORDER BY x`,
+			`SELECT i, x FROM t WHERE k = 5`,
+			`SELECT x, COUNT(*), SUM(k), FIRST(i), LAST(i) FROM t GROUP BY x ORDER BY x`,
 		} {
 			if got, want := Text(t, e, query, false), Text(t, simple, query, false); got != want {
 				t.Errorf("%s differs with %d threads", query, threads)

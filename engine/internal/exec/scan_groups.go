@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/internal/tables/contract"
 )
 
-// rowGroups hands out the morsels of a file whose row groups have several. Workers in the same group
+// rowGroups hands out the morsels of a file whose row groups have several. Workers in one group
 // wait for each other where a page has rows of both, and each decodes its dictionaries. So they
 // spread over the groups, and stay in theirs. The morsels of a worker still ascend.
 type rowGroups struct {

@@ -5,8 +5,8 @@ import (
 	"io"
 )
 
-// blockBytes is the size of the writes of a Buffer. At multiples of it, Linux caches a file in large
-// pieces, which takes two thirds of the time.
+// blockBytes is the size of the writes of a Buffer. At multiples of it, Linux caches a file in
+// large pieces, which takes two thirds of the time.
 const blockBytes = 256 << 10
 
 // Buffer is a bufio.Writer for a new file. All its writes but the last are whole blocks.

@@ -103,7 +103,7 @@ func (r *fileCursor) rowsOf(lo, n int) []int32 {
 	return r.rows
 }
 
-// Narrow, Size, ExpectChunks, ExpectCopies and Limit do nothing: the chunks were cut for the budget.
+// Narrow, Size, ExpectChunks, ExpectCopies and Limit do nothing: the chunks fit the budget.
 func (*fileCursor) Narrow(int, int, int, []string, []uint64) {}
 func (*fileCursor) Size(int, int, int, int) int64            { return 0 }
 func (*fileCursor) ExpectChunks([]int)                       {}

@@ -42,8 +42,8 @@ func (f *File) defersCodes() bool { return f.Incomplete != nil && !f.isReused.Lo
 // hasOwnStrings reports whether a has strings that are not in the dictionary of its column.
 func hasOwnStrings(a *column.Array) bool { return a.Dict != nil || a.Layout == column.Plain }
 
-// sharesStrings reports whether all strings of c should get codes. The first array decides. forLater
-// says that later statements will use them, too.
+// sharesStrings reports whether all strings of c should get codes. The first array decides.
+// forLater says that later statements will use them, too.
 func (f *File) sharesStrings(c *fileColumn, a *column.Array, forLater bool) bool {
 	if forLater && f.rows <= 2*column.ChunkRows && a.Layout != column.UUIDs {
 		c.repeats.Store(true)

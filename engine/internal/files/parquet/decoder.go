@@ -27,7 +27,7 @@ type Decoder struct {
 	ShareAll bool
 	// KeepsUUIDs lets Decode return the layout column.UUIDs, unless ShareAll is set.
 	KeepsUUIDs bool
-	// InRanges says that the rows for Decode are those of one of the ascending ranges of a chunk. The
+	// InRanges says that the rows for Decode lie in one of the ascending ranges of a chunk. The
 	// pages are then kept for the next. It is slow for a column whose Size is Whole.
 	InRanges bool
 	// Intervals, if not nil, is shared by the Decoders of one goroutine.

@@ -104,7 +104,8 @@ func TestChunksReadTheirBlocksOfALargePage(t *testing.T) {
 	_, hasKernel := kernel.SnappyPart(make([]byte, 0, padding), make([]byte, 0, padding))
 	for seed := range testsize.Of[int64](24, 200, 200) {
 		r := rand.New(rand.NewSource(seed))
-		c := []madeColumn{{codec: snappyCodec}, {codec: zstdCodec}, {codec: snappyCodec, pack: packInBlocks}}[min(seed%4, 2)]
+		all := []madeColumn{{codec: snappyCodec}, {codec: zstdCodec}, {codec: snappyCodec, pack: packInBlocks}}
+		c := all[min(seed%4, 2)]
 		file, want := onePageFile(t, r, c)
 		f := inChunks(t, r, file)
 		var workers sync.WaitGroup

@@ -11,7 +11,7 @@ func Optimize(n plan.Node) plan.Node { return OptimizeWith(n, Options{}) }
 // Options let the optimizer read some data. The zero value reads none.
 type Options struct {
 	Sample Sampler
-	// Together, unless it is nil, calls sample in parallel for scans of files. It may leave some out.
+	// Together, if not nil, calls sample in parallel for scans of files. It may leave some out.
 	Together func(scans []*plan.Scan, sample func(i int))
 	// Read runs the plans that find unique columns and frequent values. The same plan gives the
 	// same rows each time, so it may cache them.
