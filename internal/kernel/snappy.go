@@ -38,7 +38,10 @@ func Snappy(dst, src []byte, wanted int) bool {
 		return false
 	}
 	out, in := snappyUntil(dst, src, in, wanted)
-	return out == len(dst) && in == len(src) || wanted <= out && out < len(dst) && in < len(src)
+	if out < len(dst) && in < len(src) {
+		return out >= wanted
+	}
+	return out == len(dst) && in == len(src)
 }
 
 // SnappyPart decompresses the elements of Snappy at the beginning of src that fill dst, and returns
@@ -53,7 +56,7 @@ func SnappyPart(dst, src []byte) (read int, ok bool) {
 	for out < len(dst) && in < len(src) {
 		length, offset, size := snappyElement(src[in : in+8])
 		switch {
-		case length > len(dst)-out || size > len(src)-in || offset > out || offset == 0:
+		case length > len(dst)-out || size > len(src)-in, offset > out || offset == 0:
 			return 0, false
 		case offset < 0:
 			copy(dst[out:], src[in+size-length:in+size])
@@ -98,7 +101,8 @@ func snappyUntil(dst, src []byte, in, wanted int) (int, int) {
 			n = min(window, n-64) // a pair that begins in the window must not reach the end
 		}
 		written, read := snappyBlocks(n, &to[0], &to[out], &to[len(dst)], &from[in], &snappyTables.all[0][0], &notes[0], len(src)-in, min(out>>8, 255))
-		if out, in = out+written, in+read; read < n {
+		out, in = out+written, in+read
+		if read < n {
 			break
 		}
 	}

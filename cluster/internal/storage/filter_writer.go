@@ -108,7 +108,8 @@ func (s *directorySink) writeCodedFilters(dicts []*column.Dict) error {
 
 // codedFrame is frame for one of the arrays of c, which have codes of a dictionary.
 func (ids *idArray) codedFrame(dict *column.Dict, c *codedIDs) []byte {
-	if ids.sample.Dict = dict; !bloom.LooksLikeIDs(ids.sample, ids.count) {
+	ids.sample.Dict = dict
+	if !bloom.LooksLikeIDs(ids.sample, ids.count) {
 		return nil
 	}
 	buffer := hashBuffers.Get().(*[]uint64)

@@ -163,7 +163,8 @@ func (r *fileCursor) decode(ctx context.Context, c *fileColumn, chunk, col int, 
 	d.Shared, d.ShareAll = c.dict, (forLater || keys) && c.repeats.Load()
 	a, err := r.file.Decode(ctx, d, chunk, col, rows)
 	hasStrings := a != nil && (hasOwnStrings(a) || a.Layout == column.UUIDs && keys)
-	if hasStrings && !d.ShareAll && rows == nil && (forLater || keys && r.codesPay(a)) {
+	mayShare := hasStrings && !d.ShareAll && rows == nil
+	if wantsCodes := mayShare && keys && r.codesPay(a); wantsCodes || mayShare && forLater {
 		if d.ShareAll = r.file.sharesStrings(c, a, forLater); d.ShareAll {
 			a, err = r.file.Decode(loss.With(ctx, nil), d, chunk, col, nil)
 		}

@@ -23,7 +23,8 @@ type rangedChunk struct {
 // Seekable implements contract.RangeCursor.
 func (r *fileCursor) Seekable(chunk, col int) bool {
 	f, c := r.file, r.file.columns[col].Load()
-	if f.isRemote || col >= f.width || r.policy.Copying && f.numbers()[col] != nil {
+	copiesNumbers := r.policy.Copying && f.numbers()[col] != nil
+	if f.isRemote || col >= f.width || copiesNumbers {
 		return false
 	}
 	size := f.sizeOf([]int{col})
@@ -43,7 +44,8 @@ func (r *fileCursor) ReadRange(ctx context.Context, chunk, col, lo, n int, rows 
 	k := r.ranged[col]
 	if k == nil || k.chunk != chunk {
 		k = &rangedChunk{chunk: chunk}
-		if r.ranged[col] = k; r.policy.KeepColumns {
+		r.ranged[col] = k
+		if r.policy.KeepColumns {
 			c.countRead(chunk, r.query)
 		}
 	}
@@ -76,7 +78,8 @@ func (r *fileCursor) decodeRange(
 	a, err := r.decode(lost, c, k.chunk, col, some)
 	r.inRanges = false
 	mayShare := err == nil && rows == nil && slices.Contains(r.coded, col)
-	if mayShare && (c.repeats.Load() || !c.isJudged.Load() && isShort(a)) { // see sharesStrings
+	needsJudging := mayShare && !c.isJudged.Load() && isShort(a)
+	if needsJudging || mayShare && c.repeats.Load() { // see sharesStrings
 		r.lost.Take()
 		a, err = r.decode(lost, c, k.chunk, col, nil)
 	}

@@ -89,7 +89,8 @@ func TestOnlyALaterStatementFillsTheDictionaryOfAFile(t *testing.T) {
 		}
 		f.Complete(t.Context())
 	}
-	if f.Evict(); memory.Used() != 0 {
+	f.Evict()
+	if memory.Used() != 0 {
 		t.Errorf("%d bytes stay", memory.Used())
 	}
 }

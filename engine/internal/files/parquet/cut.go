@@ -156,7 +156,8 @@ func (f *File) sizeOf(n *node, c *columnChunk, array int64, rows, parts int) buf
 	// These encodings are decoded from the beginning of a page. And the ranges of a page with
 	// many chunks would be decompressed again by the workers that look for the later ones.
 	const others = 1<<deltaBinary | 1<<deltaLength | 1<<deltaArray | 1<<byteStreamSplit
-	s.Whole = c.encodings&others != 0 || c.limited != nil || parts > 1 && f.quirks.onePage
+	hasLargePage := parts > 1 && f.quirks.onePage
+	s.Whole = c.encodings&others != 0 || c.limited != nil || hasLargePage
 	return s
 }
 

@@ -118,7 +118,8 @@ func (f *File) Decode(ctx context.Context, d *Decoder, chunk, col int, rows []in
 				return nil, err
 			}
 			isNull := a.Stats.Nulls == int64(a.N) // as strings, a range would begin the row group again
-			if isNull && d.InRanges || !isNull && a.Stats.Min.Int >= s.Times.Lo && a.Stats.Max.Int <= s.Times.Hi {
+			isWithin := !isNull && a.Stats.Min.Int >= s.Times.Lo && a.Stats.Max.Int <= s.Times.Hi
+			if isWithin || isNull && d.InRanges {
 				a.Type, a.Stats.Times, a.Stats.Min, a.Stats.Max = column.String, s.Times, s.Min, s.Max
 				return a, nil
 			}
@@ -126,7 +127,8 @@ func (f *File) Decode(ctx context.Context, d *Decoder, chunk, col int, rows []in
 	}
 	d.wantsUUIDs = d.KeepsUUIDs && !d.ShareAll
 	defer func() { d.wantsUUIDs = false }()
-	some := rows != nil && !(d.InRanges && len(rows) >= minRows && isRange(rows))
+	isWholeRange := d.InRanges && len(rows) >= minRows && isRange(rows)
+	some := rows != nil && !isWholeRange
 	err = f.read(ctx, d, chunk, col, rows, 0, func() { a = d.array(some) })
 	return a, err
 }
@@ -187,7 +189,8 @@ func (f *File) try(ctx context.Context, d *Decoder, chunk, col int, rows []int32
 	n, p := f.columns[col], f.chunks[chunk]
 	d.reset()
 	first := p.lo
-	if d.chunkRows = p.n; rows != nil && n.take != lengths {
+	d.chunkRows = p.n
+	if rows != nil && n.take != lengths {
 		first += int(rows[0])
 	}
 	if to := (place{f, col, p.group, numbers, d.ShareAll, d.Shared}); d.place != to || d.row > first {

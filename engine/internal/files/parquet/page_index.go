@@ -56,8 +56,10 @@ func (r *reader) readsBlocks(h pageHeader, inRanges bool) bool {
 	// The requests for a remote page are planned, and the words of a decimal share their pages.
 	splits := r.codec == snappyCodec && h.kind == dataPage && !h.summed
 	splits = splits && !r.file.isRemote && n.word <= shapes.OnlyWord
-	splits = splits && n.kind != boolean && (isLarge || isLong && inRanges)
-	if h.encoding != plain || h.size > maxPage || !(splits || isLong && n.kind == byteArrays) {
+	pays := isLarge || isLong && inRanges
+	splits = splits && n.kind != boolean && pays
+	needsIndex := splits || isLong && n.kind == byteArrays
+	if h.encoding != plain || h.size > maxPage || !needsIndex {
 		return false
 	}
 	*p = pagePlace{at: h.at, index: new(pageIndex), head: p.head[:0], block: -1, tail: p.tail[:0]}
@@ -163,7 +165,8 @@ func (r *reader) valueBlocks(
 		}
 		m := marks[block].after(r.node, dst[kept:], base)
 		m.packed = next
-		if marks = append(marks, m); m.value <= skip {
+		marks = append(marks, m)
+		if m.value <= skip {
 			passed := min(m.at-base, len(dst)-kept)
 			dst, first, base = append(dst[:kept], dst[kept+passed:]...), m, base+passed
 		}
