@@ -27,6 +27,9 @@ type Decoder struct {
 	ShareAll bool
 	// KeepsUUIDs lets Decode return the layout column.UUIDs, unless ShareAll is set.
 	KeepsUUIDs bool
+	// InRanges says that the rows for Decode lie in one of the ascending ranges of a chunk. The
+	// pages are then kept for the next. It is slow for a column whose Size is Whole.
+	InRanges bool
 	// Intervals, if not nil, is shared by the Decoders of one goroutine.
 	Intervals *Intervals
 	// Sieve and Rows are memory for a caller that leaves out deleted rows.
@@ -71,7 +74,7 @@ func NewDecoder() *Decoder { return decoders.Get().(*Decoder) }
 func (d *Decoder) Close() {
 	d.close()
 	d.Shared, d.ShareAll, d.place, d.file, d.own = nil, false, place{}, nil, nil
-	d.KeepsUUIDs, d.Intervals, d.limited = false, nil, nil
+	d.KeepsUUIDs, d.InRanges, d.Intervals, d.limited, d.blocks.index = false, false, nil, nil, nil
 	decoders.Put(d)
 }
 
@@ -79,6 +82,7 @@ func (d *Decoder) Close() {
 func (d *Decoder) Kept() int64 {
 	v := &d.dict
 	bytes := cap(d.dictPage) + 8*(cap(v.own)+cap(v.floats)+cap(v.start)) + 4*cap(d.mapping)
+	bytes += cap(d.blocks.head) + cap(d.blocks.tail)
 	if d.own != nil {
 		bytes += len(d.dictPage)
 	}
@@ -94,6 +98,7 @@ func (d *Decoder) Forget() {
 	if page := d.dictPage; page != nil {
 		dictPages.Put(&page)
 	}
+	d.blocks = pagePlace{}
 	d.place, d.dict, d.dictPage, d.own, d.mapping = place{}, values{}, nil, nil, nil
 }
 
@@ -112,7 +117,9 @@ func (f *File) Decode(ctx context.Context, d *Decoder, chunk, col int, rows []in
 			if err := f.read(ctx, d, chunk, col, rows, s.Times.Unit, func() { a = d.array(false) }); err != nil {
 				return nil, err
 			}
-			if a.Stats.Nulls < int64(a.N) && a.Stats.Min.Int >= s.Times.Lo && a.Stats.Max.Int <= s.Times.Hi {
+			isNull := a.Stats.Nulls == int64(a.N) // as strings, a range would begin the row group again
+			isWithin := !isNull && a.Stats.Min.Int >= s.Times.Lo && a.Stats.Max.Int <= s.Times.Hi
+			if isWithin || isNull && d.InRanges {
 				a.Type, a.Stats.Times, a.Stats.Min, a.Stats.Max = column.String, s.Times, s.Min, s.Max
 				return a, nil
 			}
@@ -120,9 +127,14 @@ func (f *File) Decode(ctx context.Context, d *Decoder, chunk, col int, rows []in
 	}
 	d.wantsUUIDs = d.KeepsUUIDs && !d.ShareAll
 	defer func() { d.wantsUUIDs = false }()
-	err = f.read(ctx, d, chunk, col, rows, 0, func() { a = d.array(rows != nil) })
+	isWholeRange := d.InRanges && len(rows) >= minRows && isRange(rows)
+	some := rows != nil && !isWholeRange
+	err = f.read(ctx, d, chunk, col, rows, 0, func() { a = d.array(some) })
 	return a, err
 }
+
+// isRange reports whether some rows, which ascend, have no gap.
+func isRange(rows []int32) bool { return int(rows[len(rows)-1]-rows[0]) == len(rows)-1 }
 
 // decodeNested is Decode for a nested column or leaf.
 func (f *File) decodeNested(ctx context.Context, d *Decoder, chunk, col int, rows []int32) (a *column.Array, err error) {
@@ -176,7 +188,12 @@ func (f *File) read(ctx context.Context, d *Decoder, chunk, col int, rows []int3
 func (f *File) try(ctx context.Context, d *Decoder, chunk, col int, rows []int32, numbers times.Unit, finish func()) error {
 	n, p := f.columns[col], f.chunks[chunk]
 	d.reset()
-	if to := (place{f, col, p.group, numbers, d.ShareAll, d.Shared}); d.place != to || d.row > p.lo {
+	first := p.lo
+	d.chunkRows = p.n
+	if rows != nil && n.take != lengths {
+		first += int(rows[0])
+	}
+	if to := (place{f, col, p.group, numbers, d.ShareAll, d.Shared}); d.place != to || d.row > first {
 		if numbers != 0 {
 			n = new(*n)
 			n.numbers = numbers
@@ -226,14 +243,18 @@ func (d *Decoder) flat(ctx context.Context, p chunk, rows []int32) error {
 			lo = to
 			if rows != nil {
 				k, _ := slices.BinarySearch(rows, int32(to-p.lo))
-				d.picks = resize(d.picks, k)
-				kernel.Affine32(d.picks, rows[:k], 1, uint32(p.lo-from))
-				picks, to, rows = d.picks, p.lo+int(rows[k-1])+1, rows[k:]
+				if !d.InRanges || !isRange(rows[:k]) {
+					d.picks = resize(d.picks, k)
+					kernel.Affine32(d.picks, rows[:k], 1, uint32(p.lo-from))
+					picks = d.picks
+				}
+				to, rows = p.lo+int(rows[k-1])+1, rows[k:]
 				if len(rows) > 0 {
 					lo = p.lo + int(rows[0])
 				}
 			}
 			shared := d.row < p.lo || end > p.lo+p.n || d.isLarge(h)
+			shared = shared || d.InRanges && to-from < h.values
 			if err := d.addPage(ctx, h, from-d.row, to-d.row, picks, shared, lo == hi); err != nil {
 				return err
 			}
@@ -248,7 +269,7 @@ func (d *Decoder) flat(ctx context.Context, p chunk, rows []int32) error {
 }
 
 // addPage collects the rows lo to hi of a page, or those of them that picks has, counted from lo.
-// shared says that other chunks have rows in the page, too, and last that no other page follows.
+// shared says that other chunks or ranges have rows in the page, and last that no other follows.
 func (d *Decoder) addPage(
 	ctx context.Context, h pageHeader, lo, hi int, picks []uint32, shared, last bool,
 ) (err error) {
@@ -256,55 +277,29 @@ func (d *Decoder) addPage(
 	if !coded {
 		d.expand()
 	}
-	var data []byte
-	switch {
-	case shared, d.node.word > shapes.OnlyWord: // the other word has the same pages
-		data, err = d.hold(ctx, h)
-	case !coded && d.node.kind == byteArrays && picks == nil:
-		// The strings are uncompressed behind those so far, and then moved together.
-		n := len(d.text)
-		if data, err = d.data(h, resize(d.text, n+padding), h.size); err == nil {
-			d.text, data = data[:n], data[n+padding:]
-		}
-	default:
-		wanted := h.size
-		if h.encoding == plain && picks != nil && d.guesses { // estimate where the last wanted row ends
-			wanted = h.size*hi/h.values + h.size/16
-		}
-		d.body, err = d.data(h, d.body[:0], wanted)
-		data = d.body
-	}
+	inBlocks := shared && d.readsBlocks(h, d.InRanges)
+	page, err := d.pageData(ctx, h, hi, picks, shared, inBlocks)
 	if err != nil {
 		return err
 	}
-	defs, data, err := levels(h, data[h.reps:], h.defs, d.node.def)
+	defs, data, err := levels(h, page[h.reps:], h.defs, d.node.def)
 	if err != nil {
 		return err
 	}
-	skip, n, rows := lo, hi-lo, hi-lo
+	rows := hi - lo
 	if picks != nil {
 		rows = len(picks)
 	}
-	if most := uint32(d.node.def); most > 0 && defs.equal(hi, most) < hi {
-		if d.levels = resize(d.levels, hi); !defs.read(d.levels) {
-			return damaged("a page has too few levels")
-		}
-		for i := 0; most > 1 && i < hi; i++ {
-			d.levels[i] = one(d.levels[i] == most)
-		}
-		levels := d.levels[lo:]
-		skip, n = int(kernel.Sum(d.levels[:lo])), int(kernel.Sum(levels))
-		if n < len(levels) {
-			if picks != nil {
-				picks = pickValues(picks, levels)
-			}
-			d.padDefs(true)
-			d.defs = append(d.defs, levels[:rows]...)
-		}
+	skip, n, picks, err := d.addLevels(h, defs, lo, hi, picks)
+	if err != nil {
+		return err
 	}
-	strings, size, end := h.encoding == plain && d.node.kind == byteArrays, len(data), skip+n
-	if strings && shared && d.passed <= skip {
-		data, skip = data[d.passedBytes:], skip-d.passed
+	strings := h.encoding == plain && d.node.kind == byteArrays
+	if inBlocks {
+		data, skip, err = d.someValues(ctx, h, len(page)-len(data), skip, n, strings && picks == nil)
+		if err != nil {
+			return err
+		}
 	}
 	// Strings are moved while the look at their lengths has them in the processor's cache.
 	const step = 512
@@ -318,14 +313,88 @@ func (d *Decoder) addPage(
 	if err := d.values(h, data, skip, n, picks); err != nil {
 		return err
 	}
-	if strings && shared {
-		d.passed, d.passedBytes = end, size-len(data)+d.page.used
-	}
 	if !coded {
 		d.addValues(last && d.n == 0)
 	}
 	d.n += rows
 	return nil
+}
+
+// pageData returns a page for addPage, at least up to the row hi. In blocks that may be only
+// its levels.
+func (d *Decoder) pageData(
+	ctx context.Context, h pageHeader, hi int, picks []uint32, shared, inBlocks bool,
+) (data []byte, err error) {
+	switch {
+	case inBlocks:
+		return d.levelBlocks(ctx, h)
+	case shared, d.node.word > shapes.OnlyWord: // the other word has the same pages
+		return d.hold(ctx, h)
+	case !h.encoding.coded() && d.node.kind == byteArrays && picks == nil:
+		// The strings are uncompressed behind those so far, and then moved together.
+		n := len(d.text)
+		if data, err = d.data(h, resize(d.text, n+padding), h.size); err != nil {
+			return nil, err
+		}
+		d.text = data[:n]
+		return data[n+padding:], nil
+	}
+	wanted := h.size
+	if h.encoding == plain && picks != nil && d.guesses { // estimate where the last wanted row ends
+		wanted = h.size*hi/h.values + h.size/16
+	}
+	d.body, err = d.data(h, d.body[:0], wanted)
+	return d.body, err
+}
+
+// someValues is valueBlocks in the memory of d. all says that these are strings, and all of them
+// are collected. Many of these lie behind those so far, as in pageData.
+func (d *Decoder) someValues(
+	ctx context.Context, h pageHeader, start, skip, n int, all bool,
+) (data []byte, skipped int, err error) {
+	if n == 0 {
+		return nil, 0, nil
+	}
+	size := h.size*n/h.values + 3*blockBytes
+	if !all || size < indexedBytes/2 {
+		d.body, data, skipped, err = d.valueBlocks(ctx, h, d.body[:0], start, skip, n)
+		return data, skipped, err
+	}
+	kept := len(d.text)
+	text, data, skipped, err := d.valueBlocks(ctx, h, grow(d.text, size)[:kept+padding], start, skip, n)
+	if err == nil {
+		d.text = text[:kept]
+	}
+	return data, skipped, err
+}
+
+// addLevels collects the definition levels for addPage. It returns the number of values before the
+// row lo, that from there to hi, and the values that picks stand for.
+func (d *Decoder) addLevels(
+	h pageHeader, defs hybrid, lo, hi int, picks []uint32,
+) (skip, n int, values []uint32, err error) {
+	most := uint32(d.node.def)
+	if first := defs; most == 0 || first.equal(hi, most) == hi {
+		return lo, hi - lo, picks, nil
+	}
+	passed := d.passedLevels.resume(&defs, h.at, lo)
+	skip, ok := defs.count(lo-passed.n, most)
+	if d.levels = resize(d.levels, hi-lo); !ok || !defs.read(d.levels) {
+		return 0, 0, nil, damaged("a page has too few levels")
+	}
+	for i := 0; most > 1 && i < hi-lo; i++ {
+		d.levels[i] = one(d.levels[i] == most)
+	}
+	skip, n = skip+passed.equal, int(kernel.Sum(d.levels))
+	d.passedLevels = defs.passed(h.at, hi, skip+n)
+	if rows := hi - lo; n < rows {
+		if picks != nil {
+			rows, picks = len(picks), pickValues(picks, d.levels)
+		}
+		d.padDefs(true)
+		d.defs = append(d.defs, d.levels[:rows]...)
+	}
+	return skip, n, picks, nil
 }
 
 // pickValues turns the numbers of rows into those of their values, which NULLs lack. It moves the

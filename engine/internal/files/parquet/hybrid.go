@@ -86,12 +86,60 @@ func (h *hybrid) read(dst []uint32) bool {
 	return true
 }
 
+// count skips n numbers, and returns how many of them are v. It returns false if there are fewer.
+func (h *hybrid) count(n int, v uint32) (equal int, ok bool) {
+	var numbers [512]uint32
+	for n > 0 {
+		if h.left == 0 && !h.run() {
+			return 0, false
+		}
+		m := min(n, h.left)
+		if h.bitPacked {
+			m = min(m, len(numbers)-padding)
+			kernel.Unpack(numbers[:m], h.b, h.bit, int(h.width))
+			for _, x := range numbers[:m] {
+				equal += int(one(x == v))
+			}
+		} else if h.value == v {
+			equal += m
+		}
+		h.left, h.bit, n = h.left-m, h.bit+m*int(h.width), n-m
+	}
+	return equal, true
+}
+
 // equal returns how many of the next n numbers are surely equal to v.
 func (h *hybrid) equal(n int, v uint32) int {
 	if h.left == 0 && !h.run() || h.bitPacked || h.value != v {
 		return 0
 	}
 	return min(n, h.left)
+}
+
+// passedRuns says how far a hybrid in a page has been read, whose bytes may move meanwhile.
+type passedRuns struct {
+	page     int64 // its offset
+	n, equal int   // the numbers so far, and how many of them the caller counts
+	rest     int   // the unread bytes
+	run      hybrid
+}
+
+// passed returns the state of h after n numbers.
+func (h hybrid) passed(page int64, n, equal int) passedRuns {
+	rest := len(h.b)
+	h.b = nil
+	return passedRuns{page, n, equal, rest, h}
+}
+
+// resume moves h, which is new, to p if that is in a page and not beyond n numbers. It returns how
+// far h is then.
+func (p passedRuns) resume(h *hybrid, page int64, n int) passedRuns {
+	if p.page != page || p.n > n {
+		return passedRuns{}
+	}
+	p.run.b = h.b[len(h.b)-p.rest:]
+	*h = p.run
+	return p
 }
 
 // fill sets all of dst to v.

@@ -37,9 +37,13 @@ type reader struct {
 	heldBytes int
 	mapped    *buffers.Mapped // in place of held, for a large page; may be nil
 	mappedAt  int64
-	// The number of its plain strings that have been read or skipped, and their bytes. A string can
-	// only be found from the one before it.
-	passed, passedBytes int
+
+	// These let a read continue in the page of the one before.
+	chunkRows                 int // those of the current chunk
+	last                      pageHeader
+	lastEnd                   int64 // the end of that header; 0 if there is none
+	blocks                    pagePlace
+	passedLevels, passedCodes passedRuns
 
 	*scratch // nil between reads
 }
@@ -90,7 +94,8 @@ func recovering(read func() error) (err error) {
 func (r *reader) open(f *File, n *node, group int) {
 	r.close()
 	c := &f.groups[group].columns[n.leaf]
-	r.limited, r.row = c.limited, 0
+	r.limited, r.row, r.lastEnd = c.limited, 0, 0
+	r.blocks.at, r.passedLevels.page, r.passedCodes.page = 0, 0, 0
 	r.file, r.node, r.codec, r.at, r.end, r.left = f, n, c.codec, c.start(), c.start()+c.size, c.values
 	r.entries = -1
 	r.dict.reset()
@@ -125,6 +130,10 @@ func (r *reader) next(ctx context.Context) (pageHeader, error) {
 
 // header reads a page header, and moves to the end of it.
 func (r *reader) header() (pageHeader, error) {
+	if r.lastEnd > 0 && r.last.at == r.at {
+		r.at = r.lastEnd
+		return r.last, nil
+	}
 	for size := int64(shortHeader); ; size *= 16 {
 		size = min(size, r.end-r.at)
 		if size <= 0 {
@@ -144,6 +153,7 @@ func (r *reader) header() (pageHeader, error) {
 			if h.values > maxValues {
 				return h, damaged("a page has %d values", h.values)
 			}
+			r.last, r.lastEnd = h, r.at
 			return h, nil
 		}
 		if size == r.end-r.at {
@@ -158,16 +168,19 @@ const shortHeader, readAhead = 256, 15 << 10
 
 // load returns n bytes from the current offset. If it must read them, it reads more bytes of the
 // column with them.
-func (r *reader) load(n, more int) ([]byte, error) {
-	if from := r.at - r.windowAt; from >= 0 && from+int64(n) <= int64(len(r.window)) {
+func (r *reader) load(n, more int) ([]byte, error) { return r.loadAt(r.at, n, more) }
+
+// loadAt is load for any offset.
+func (r *reader) loadAt(at int64, n, more int) ([]byte, error) {
+	if from := at - r.windowAt; from >= 0 && from+int64(n) <= int64(len(r.window)) {
 		return r.window[from:][:n], nil
 	}
-	b := resize(r.window[:0], int(min(int64(n+more), r.end-r.at)))
-	k, err := r.file.r.ReadAt(b, r.at)
-	r.window, r.windowAt = b[:k], r.at
+	b := resize(r.window[:0], int(min(int64(n+more), r.end-at)))
+	k, err := r.file.r.ReadAt(b, at)
+	r.window, r.windowAt = b[:k], at
 	if k < n {
 		if errors.Is(err, io.EOF) {
-			err = damaged("it ends at byte %d", r.at+int64(k))
+			err = damaged("it ends at byte %d", at+int64(k))
 		}
 		return nil, err
 	}
@@ -301,9 +314,11 @@ func (r *reader) values(h pageHeader, data []byte, skip, n int, picks []uint32) 
 	}
 	from := len(r.codes)
 	r.codes = resize(r.codes, from+n)
-	if c := (hybrid{b: data[1:], width: uint(data[0])}); !c.skip(skip) || !c.read(r.codes[from:]) {
+	c := hybrid{b: data[1:], width: uint(data[0])}
+	if passed := r.passedCodes.resume(&c, h.at, skip); !c.skip(skip-passed.n) || !c.read(r.codes[from:]) {
 		return damaged("a page has too few codes")
 	}
+	r.passedCodes = c.passed(h.at, skip+n, 0)
 	if picks != nil {
 		r.codes = r.codes[:from+len(pick(r.codes[from:], r.codes[from:], picks))]
 	}
