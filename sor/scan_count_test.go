@@ -52,7 +52,8 @@ func TestCountedRowsGiveTheReportOfMarkedOnes(t *testing.T) {
 			var rows atomic.Int64
 			o.marksAll, o.Restart = marksAll, func() error { rows.Store(0); return nil }
 			report, _, err := fromText(text).Read(t.Context(), o, func(c Chunk) error {
-				if rows.Add(int64(c.Arrays[2].N)); c.Arrays[2].N > 2*o.ChunkRows {
+				rows.Add(int64(c.Arrays[2].N))
+				if c.Arrays[2].N > 2*o.ChunkRows {
 					t.Errorf("round %d: a chunk of %d rows", round, c.Arrays[2].N)
 				}
 				return nil

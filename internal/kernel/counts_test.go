@@ -32,7 +32,8 @@ func TestCounterTakesOnlyFullRegularLines(t *testing.T) {
 			text := rowsWithFaults(r, 1+r.Intn(2000), fields[:1+r.Intn(len(fields))], between)
 			m := Marker{Slots: make([]uint64, 4000+MarkSlack)}
 			mark := func(text []byte) Marked {
-				if text = slices.Grow(slices.Clip(text), 64); isSoR {
+				text = slices.Grow(slices.Clip(text), 64)
+				if isSoR {
 					return m.SoR(text)
 				}
 				return m.CSV(text, ',')
