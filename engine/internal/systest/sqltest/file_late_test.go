@@ -120,17 +120,19 @@ func TestTheFirstQueryStreamsALargeFileAndAnIdleEngineLoadsIt(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer end()
-	for _, sum := range []string{"161991000", "161991005"} {
+	for i, sum := range []string{"161991000", "161991005"} {
+		if i > 0 { // not after the last query, since the cache forgets a file that has changed
+			text, _ := os.ReadFile(file)
+			writeFile(t, file, string(text)+"5,a change makes the next query a first one\n")
+			settle(t, file)
+		}
 		if got := answer(t, e, "SELECT SUM(id) FROM '"+file+"'"); got != sum || Core(e).HasCached(file) {
 			t.Fatalf("the sum is %s; there is a table: %v", got, Core(e).HasCached(file))
 		}
-		text, _ := os.ReadFile(file)
-		writeFile(t, file, string(text)+"5,a change makes the next query a first one\n")
-		settle(t, file)
 	}
 	end()
 	WaitFor(t, func() bool { return Core(e).HasCached(file) })
-	if got := answer(t, e, "SELECT SUM(id) FROM '"+file+"'"); got != "161991010" {
+	if got := answer(t, e, "SELECT SUM(id) FROM '"+file+"'"); got != "161991005" {
 		t.Errorf("the sum of the table is %s", got)
 	}
 }
