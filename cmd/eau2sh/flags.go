@@ -44,6 +44,8 @@ type options struct {
 	maxRows   int64
 	timeout   time.Duration
 	keepOn    bool
+
+	answerLimit int64 // bytes, for the MCP server
 }
 
 // step is one -e or -f. Steps run in the order given.

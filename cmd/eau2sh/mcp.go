@@ -51,6 +51,7 @@ themselves. The model can list the tables and query them. It can change nothing,
 	f.Var(sizeFlag{&o.engine.Memory}, "memory", "`SIZE` for queries, and for tables in memory")
 	tempFlags(f, &o.engine)
 	f.DurationVar(&o.timeout, "timeout", time.Minute, "end a query after `TIME`")
+	f.Var(sizeFlag{&o.answerLimit}, "answer-limit", "cut an answer at `SIZE` (default 2MB)")
 	dialectFlag(c, &o.engine.Dialect)
 	o.node.flags(f)
 	return c
@@ -90,6 +91,7 @@ func (o *options) serveMCP(env environment, open opener) error {
 		return reportedError{err}
 	}
 	m := mcpServer{session: s, timeout: o.timeout, dialect: cmp.Or(o.engine.Dialect, defaultDialect)}
+	m.answerLimit = int(cmp.Or(o.answerLimit, defaultAnswerLimit))
 	err = m.server().Run(ctx, &mcp.IOTransport{Reader: io.NopCloser(env.stdin), Writer: nopCloser{env.stdout}})
 	if errors.Is(err, io.EOF) || ctx.Err() != nil {
 		return nil
@@ -106,6 +108,8 @@ type mcpServer struct {
 	session
 	timeout time.Duration // the time limit of each query
 	dialect string
+
+	answerLimit int // bytes
 }
 
 func (m mcpServer) server() *mcp.Server {
@@ -114,7 +118,7 @@ func (m mcpServer) server() *mcp.Server {
 			"A missing value is NULL. Write a date as DATE '2024-01-05'. SHOW FUNCTIONS LIKE '%date%' finds functions. " +
 			"Aggregate in SQL instead of reading many rows.",
 	})
-	s.AddReceivingMiddleware(limitAnswers)
+	s.AddReceivingMiddleware(m.limitAnswers)
 	reads := &mcp.ToolAnnotations{ReadOnlyHint: true}
 	mcp.AddTool(s, &mcp.Tool{Name: "tables", Annotations: reads, Description: "List the tables with their columns, types and numbers of rows."}, m.tables)
 	mcp.AddTool(s, &mcp.Tool{
@@ -169,14 +173,14 @@ func (m mcpServer) query(ctx context.Context, _ *mcp.CallToolRequest, q queryArg
 	if q.Rows <= 0 {
 		q.Rows = 100
 	}
-	var csv limitedText
+	csv := limitedText{limit: m.answerLimit}
 	_, err = rows.Write(&csv, engine.WriteOptions{MaxRows: q.Rows})
 	var b strings.Builder
 	switch {
 	case csv.isFull:
 		b.WriteString(wholeRows(csv.String()))
 		fmt.Fprintf(&b, "… and more: an answer has at most %s, so select fewer rows, or the LEFT of long values\n",
-			byteSize(maxRowBytes))
+			byteSize(int64(m.answerLimit)))
 	case err != nil:
 		return nil, nil, err
 	case rows.Next():

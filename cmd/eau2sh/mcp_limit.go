@@ -8,21 +8,19 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 )
 
-// The rows of an answer have at most maxRowBytes, and all of it maxAnswerBytes. JSON may take six
+// defaultAnswerLimit is for the rows of an answer, which may have noteBytes more. JSON may take six
 // bytes for one, and the protocol's client for Go refuses a message of more than 16 MiB.
-const (
-	maxRowBytes    = 2_000_000
-	maxAnswerBytes = maxRowBytes + 100_000
-)
+const defaultAnswerLimit, noteBytes = 2_000_000, 100_000
 
-// limitedText is a writer that takes maxRowBytes, and then fails.
+// limitedText is a writer that takes limit bytes, and then fails.
 type limitedText struct {
+	limit  int
 	text   []byte
 	isFull bool
 }
 
 func (t *limitedText) Write(b []byte) (int, error) {
-	n := min(len(b), maxRowBytes-len(t.text))
+	n := min(len(b), t.limit-len(t.text))
 	t.text = append(t.text, b[:n]...)
 	if n < len(b) {
 		t.isFull = true
@@ -50,13 +48,14 @@ func wholeRows(csv string) string {
 }
 
 // limitAnswers cuts all that a tool returns, such as a list of tables or an error.
-func limitAnswers(next mcp.MethodHandler) mcp.MethodHandler {
+func (m mcpServer) limitAnswers(next mcp.MethodHandler) mcp.MethodHandler {
+	most := m.answerLimit + noteBytes
 	return func(ctx context.Context, method string, request mcp.Request) (mcp.Result, error) {
 		result, err := next(ctx, method, request)
 		if r, ok := result.(*mcp.CallToolResult); ok && r != nil {
 			for _, content := range r.Content {
-				if c, ok := content.(*mcp.TextContent); ok && len(c.Text) > maxAnswerBytes {
-					c.Text = strings.ToValidUTF8(c.Text[:maxAnswerBytes], "") + "\n… and more, which is too long\n"
+				if c, ok := content.(*mcp.TextContent); ok && len(c.Text) > most {
+					c.Text = strings.ToValidUTF8(c.Text[:most], "") + "\n… and more, which is too long\n"
 				}
 			}
 		}

@@ -22,7 +22,11 @@ func queryAsModel(t *testing.T, dialect string) {
 	fromClient, toServer := io.Pipe()
 	fromServer, toClient := io.Pipe()
 	c := newMCPCommand(openEngine)
-	c.SetArgs([]string{"--dialect", dialect, file})
+	args, limit := []string{"--dialect", dialect, file}, byteSize(defaultAnswerLimit)
+	if dialect == "duckdb" {
+		args, limit = append(args, "--answer-limit", "1MB"), byteSize(1_000_000)
+	}
+	c.SetArgs(args)
 	c.SetIn(fromClient)
 	c.SetOut(toClient)
 	c.SetErr(t.Output())
@@ -48,7 +52,7 @@ func queryAsModel(t *testing.T, dialect string) {
 		{"query", map[string]any{"sql": "COPY prices TO 'x.csv'"}, "COPY is not allowed here", true},
 		{"query", map[string]any{"sql": "SELECT * FROM '" + file + "'"}, "can only read tables, and no files", true},
 		{"query", map[string]any{"sql": "SELECT COUNT(*) AS n FROM prices"}, "n\n2\n", false},
-		{"query", map[string]any{"sql": "SELECT REPEAT('<', 9000000) AS s"}, "<<…\n… and more: an answer has", false},
+		{"query", map[string]any{"sql": "SELECT REPEAT('<', 9000000) AS s"}, "<<…\n… and more: an answer has at most " + limit, false},
 		{"query", map[string]any{"sql": "SELECT CONCAT(REPEAT(CHR(10), 300000), 'z') FROM range(99)"}, "z\"\n… and more:", false},
 		{"query", map[string]any{"sql": "SELECT ERROR(REPEAT('<', 9000000))"}, "<<", true},
 		{"query", map[string]any{"sql": "SHOW dialect"}, dialect, false},
