@@ -132,12 +132,17 @@ func (r tableRef) paths() (paths []string) {
 func (sh *shell) mayRead(paths []string) bool {
 	return !slices.ContainsFunc(paths, func(path string) bool {
 		local := objstore.ExpandHome(path)
-		if info, err := os.Stat(local); err == nil {
-			return path == "-" || !info.Mode().IsRegular() && !info.IsDir()
+		if _, err := os.Stat(local); err == nil {
+			return path == "-" || isPipeOrDevice(local)
 		}
 		matches, _ := filepath.Glob(strings.ReplaceAll(local, "**/", ""))
-		return matches == nil && !sh.read[path]
+		return matches == nil && !sh.read[path] || slices.ContainsFunc(matches, isPipeOrDevice)
 	})
+}
+
+func isPipeOrDevice(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && !info.Mode().IsRegular() && !info.IsDir()
 }
 
 // noteFiles notes the files that a statement has read.

@@ -71,7 +71,7 @@ func TestCompletionFromTheStatement(t *testing.T) {
 
 func TestCompletionReadsNoPipeAndNoNewServer(t *testing.T) {
 	sh := completionShell(t)
-	for _, path := range []string{"-", "/dev/null", "http://127.0.0.1/a.csv"} {
+	for _, path := range []string{"-", "/dev/null", "/dev/nul?", "http://127.0.0.1/a.csv"} {
 		sh.candidates("FROM '"+path+"' JOIN read_csv(['"+path+"']) ON a", "")
 	}
 	if log := sh.session.(*fakeSession).log; log != nil {

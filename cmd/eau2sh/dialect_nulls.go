@@ -81,15 +81,7 @@ func (sh *shell) beginsWithNull(ctx context.Context, st statement, ts tokens, ke
 	}
 	ctx, cancel := context.WithTimeout(ctx, sh.completionTime)
 	defer cancel()
-	var paths []string
-	for _, ref := range tableRefs(ts) {
-		paths = append(paths, ref.paths()...)
-	}
-	if paths == nil {
-		ctx = engine.ReadOnly(ctx) // a view or macro may hide an effect
-	} else if !sh.mayRead(paths) {
-		return false
-	}
+	ctx = engine.ReadOnly(ctx) // a view, a macro or the options of a file may have an effect
 	text := st.text[:ts[from].pos] + ", (" + key.source(st.text) + ") " + st.text[ts[from].pos:]
 	rows, err := sh.queryAside(ctx, text, sh.arguments(text)...)
 	if err != nil {

@@ -12,7 +12,7 @@ func TestTheNoteOnNullsWaitsForOneThatComesFirst(t *testing.T) {
 		"SELECT price FROM t ORDER BY ALL":                         true,
 		"FROM t ORDER BY name IS NULL, t.price":                    true,
 		"SELECT name FROM t ORDER BY price * 2 LIMIT 1":            true,
-		"SELECT name FROM 't.csv' ORDER BY price":                  true,
+		"FROM 't.csv' ORDER BY price":                              true,
 		"SELECT price, RANK() OVER (ORDER BY price) FROM t":        true,
 		"FROM t ORDER BY name":                                     false,
 		"FROM t ORDER BY price DESC":                               false,
@@ -30,5 +30,22 @@ func TestTheNoteOnNullsWaitsForOneThatComesFirst(t *testing.T) {
 		if got := sh.sortedNullsFirst(t.Context(), st, 0); got != want || err != nil {
 			t.Errorf("%s: got %v, %v", text, got, err)
 		}
+	}
+}
+
+func TestTheNoteOnNullsRepeatsNoEffect(t *testing.T) {
+	t.Chdir(t.TempDir())
+	write(t, "t.csv", "name,price\npen,2\nink,\n")
+	sh := engineShell(t, "CREATE SEQUENCE s", "CREATE MACRO id() AS nextval('s')")
+	st := statement{text: "SELECT id() FROM 't.csv' ORDER BY price", result: &retained{ran: true, repeatable: true}}
+	sh.sortedNullsFirst(t.Context(), st, 0)
+	err := sh.readRows(t.Context(), "SELECT nextval('s')", func(rows result) error {
+		if !rows.Next() || rows.Value(0).Int != 1 {
+			t.Error("the sequence has advanced")
+		}
+		return rows.Err()
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
 }
