@@ -65,7 +65,7 @@ func TestDictionariesStayInTheBudget(t *testing.T) {
 	scale := testsize.Of(1, 2, 2)
 	var text strings.Builder
 	for i := range scale * 100_000 {
-		fmt.Fprintf(&text, "<word %d><word %d>\n", i/2, i/3)
+		fmt.Fprintf(&text, "<one of very many words %d><one of very many words %d>\n", i/2, i/3)
 	}
 	words := strings.ReplaceAll(text.String(), " ", "-")
 	b := newBudget(int64(scale) * 8 << 20)
