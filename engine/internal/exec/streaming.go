@@ -66,7 +66,9 @@ func (f *filterWorker) run(b *vector.Batch) error {
 	}
 	b.Select(sel)
 	if copies {
+		admit := b.Admit
 		b = b.Copy()
+		b.Admit = admit
 	}
 	return f.sinkWorker.push(b)
 }

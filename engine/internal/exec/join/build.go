@@ -58,10 +58,8 @@ func (j *Join) surveyAll(ctx context.Context, all []*vector.Batch, n int) error 
 	build, probe := Sides(j.node)
 	sameDict := make([]bool, len(j.buildKeys.exprs))
 	for i, e := range j.buildKeys.exprs {
-		from, fromCol := plan.ScanOf(build, e)
-		if to, toCol := plan.ScanOf(probe, j.probeKeys.exprs[i]); from != nil && to != nil {
-			sameDict[i] = from.Table.Name() == to.Table.Name() && from.Cols[fromCol] == to.Cols[toCol]
-		}
+		from := sourceOf(build, e)
+		sameDict[i] = from != tableColumn{} && from == sourceOf(probe, j.probeKeys.exprs[i])
 	}
 	j.survey.Expect(n, sameDict)
 	return task.ForEach(ctx, j.threads, len(all), func(ctx context.Context, w, i int) error {
@@ -69,6 +67,37 @@ func (j *Join) surveyAll(ctx context.Context, all []*vector.Batch, n int) error 
 		k.current, all[i].Stop = all[i], ctx.Err
 		return k.room.Run(all[i])
 	})
+}
+
+// tableColumn is a column of the table with a name. Its number counts from 1.
+type tableColumn struct {
+	table  string
+	number int
+}
+
+// sourceOf returns the column from which all values of e come unchanged, or else the zero value.
+func sourceOf(n plan.Node, e plan.Expr) (source tableColumn) {
+	c, ok := e.(*plan.Column)
+	if !ok {
+		return source
+	}
+	switch n := n.(type) {
+	case *plan.Scan:
+		return tableColumn{n.Table.Name(), n.Cols[c.Index] + 1}
+	case *plan.Union:
+		for i, in := range n.Ins {
+			from := sourceOf(in, c)
+			if i > 0 && from != source {
+				return tableColumn{}
+			}
+			source = from
+		}
+		return source
+	}
+	if from := plan.OriginBelowJoins(n, c); from.Input != nil {
+		return sourceOf(from.Input, from.Expr)
+	}
+	return source
 }
 
 // surveyKeys adds b, the current batch of k or a part of it, to the survey.

@@ -36,6 +36,7 @@ type internWorker struct {
 
 	dict         *column.Dict // the dictionary of the last batch with codes
 	trans        []uint32     // the ids of its translation, or nil if these are its codes
+	refused      *column.Dict // the last one whose translation the budget has refused
 	untranslated int          // rows with codes that were looked up as strings
 	texts        []string     // memory for these
 
@@ -120,7 +121,14 @@ func (w *internWorker) useDict(v *Values) (bool, error) {
 		w.untranslated += v.N
 		return false, nil
 	}
+	if w.refused == v.Dict {
+		return false, nil
+	}
 	trans, err := w.ids.translation(v.Dict, w.memory)
+	if err != nil && w.ids.complete { // a probe can no longer spill, and its strings need no memory
+		w.refused = v.Dict
+		return false, nil
+	}
 	if err == nil {
 		w.dict, w.trans = v.Dict, trans
 	}
