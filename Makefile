@@ -31,7 +31,8 @@ COLD = github.com/minio/minio-go/... github.com/modelcontextprotocol/... github.
 	github.com/apache/arrow-go/v18/arrow/compute/... github.com/apache/arrow-go/v18/parquet/... github.com/apache/thrift/... \
 	github.com/twmb/avro/... github.com/hashicorp/... google.golang.org/protobuf/... \
 	github.com/apache/arrow-go/v18/arrow/flight/... github.com/jedib0t/go-pretty/v6/table \
-	github.com/eau2db/eau2/engine/internal/pg/pgcatalog github.com/eau2db/eau2/cmd/eau2sh/internal/webui
+	$(addprefix github.com/eau2db/eau2/,cluster/gossip cluster/replicate cmd/eau2sh/internal/webui engine/iceberg \
+		engine/internal/backup engine/internal/pg/pgcatalog engine/web)
 TAGS = grpcnotrace,arrow_json_stdlib
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -tags=$(TAGS) -gcflags=all=-dwarf=false -ldflags=-w \
 	$(COLD:%='-gcflags=%=-dwarf=false -l') '-toolexec=env GOGC=off GOMEMLIMIT=1GiB'

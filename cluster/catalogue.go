@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/immutable"
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 // catalogue is what a node knows of tables: the entries, and the state of the log. Tombstones stay
@@ -174,7 +174,7 @@ func (c *catalogue) name(id string) string {
 
 // list returns all entries, in order of ids.
 func (c *catalogue) list() []Entry {
-	return slices.SortedFunc(c.entries.All(), func(a, b Entry) int { return cmp.Compare(a.ID, b.ID) })
+	return sorting.Sorted(c.entries.All(), func(a, b Entry) int { return cmp.Compare(a.ID, b.ID) })
 }
 
 // Damage returns what is wrong with the table's entry in the catalogue, or nil. A table with a

@@ -14,6 +14,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/consensus"
 	"github.com/eau2db/eau2/internal/feature"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -113,7 +114,7 @@ func (n *meshNode) Members() []Member {
 	if n.ctx.Err() != nil { // the node is cut off and sees only itself
 		all = []Member{n.self}
 	}
-	slices.SortFunc(all, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
+	sorting.Sort(all, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
 	return all
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 // placement says which members store which chunks of a table. It depends only on the id of the
@@ -67,7 +68,7 @@ func newPlacement(id string, members []Member, replicas int) *placement {
 		home := p.members[i]
 		p.home, p.members, p.replicas = &home, slices.Delete(p.members, i, i+1), copies-1
 	}
-	slices.SortFunc(p.members, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
+	sorting.Sort(p.members, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
 	return p
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 // buckets is the number of parts of a digest.
@@ -121,7 +122,7 @@ func (c *catalogue) changes(entries []cluster.Entry) []cluster.Entry {
 			break
 		}
 	}
-	return slices.SortedFunc(maps.Values(next), compareIDs)
+	return sorting.Sorted(maps.Values(next), compareIDs)
 }
 
 // obsoleteWith returns the ids of the entries that would become obsolete with those of next.
@@ -210,6 +211,6 @@ func (c *catalogue) differing(d digest) []cluster.Entry {
 			}
 		}
 	}
-	slices.SortFunc(entries, compareIDs)
+	sorting.Sort(entries, compareIDs)
 	return entries
 }

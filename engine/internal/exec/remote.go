@@ -3,13 +3,13 @@ package exec
 import (
 	"cmp"
 	"context"
-	"slices"
 	"sync"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -59,7 +59,7 @@ func WindowRun(seq uint64, arrays []*column.Array, lo, n int) Run {
 
 // SortRuns sorts runs by Seq. Those with the same Seq keep their order.
 func SortRuns(runs []Run) {
-	slices.SortStableFunc(runs, func(a, b Run) int { return cmp.Compare(a.Seq, b.Seq) })
+	sorting.Stable(runs, func(a, b Run) int { return cmp.Compare(a.Seq, b.Seq) })
 }
 
 // runBytes returns the memory of the rows of some runs.

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/internal/vector/set"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 // Once a join is built, it knows which probe rows can have a match. So the scans of the probe side
@@ -129,7 +130,7 @@ func (q *query) narrowScan(s *plan.Scan, cond plan.Expr, selectivity float64) {
 		q.runtimeFilters = map[*plan.Scan][]runtimeFilter{}
 	}
 	q.runtimeFilters[s] = append(slices.Clip(q.runtimeFilters[s]), runtimeFilter{cond, selectivity})
-	slices.SortStableFunc(q.runtimeFilters[s], func(a, b runtimeFilter) int { return cmp.Compare(a.selectivity, b.selectivity) })
+	sorting.Stable(q.runtimeFilters[s], func(a, b runtimeFilter) int { return cmp.Compare(a.selectivity, b.selectivity) })
 }
 
 // filterBy runs a join that only makes runtime filters. It does without them if its build rows do
@@ -256,7 +257,11 @@ func distinctUUIDs(a *column.Array) []column.Value {
 
 // distinctStrings returns copies of the strings of v, each once. It returns nil if one is long.
 func distinctStrings(v *vector.Vec, memory *Memory) []column.Value {
-	if v.Type != column.String || memory.TryGrow(listedBytes*int64(v.Len())+v.TextLen(), "a join") != nil {
+	if v.Type != column.String {
+		return nil
+	}
+	bytes := listedBytes*int64(v.Len()) + v.TextLen()
+	if memory.TryGrow(bytes, "a join") != nil {
 		return nil
 	}
 	var distinct vector.Interner
@@ -266,6 +271,7 @@ func distinctStrings(v *vector.Vec, memory *Memory) []column.Value {
 			continue
 		}
 		if len(s) > maxFilterText {
+			memory.Shrink(bytes)
 			return nil
 		}
 		if code, isNew := distinct.Code(s); isNew {

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 // byRange range-partitions the input of a sort, and returns the plan for all partitions.
@@ -148,7 +149,7 @@ func Splitters(sample [][]column.Value, keys []plan.SortKey, n int) [][]column.V
 
 // evenSplitters is Splitters without cutting strings.
 func evenSplitters(sample [][]column.Value, keys []plan.SortKey, n int) (splitters [][]column.Value) {
-	slices.SortFunc(sample, func(a, b []column.Value) int { return compareKeys(keys, func(k int) column.Value { return a[k] }, b) })
+	sorting.Sort(sample, func(a, b []column.Value) int { return compareKeys(keys, func(k int) column.Value { return a[k] }, b) })
 	for i, n := 1, min(n, MaxSplitters+1); i < n && sample != nil; i++ {
 		splitters = append(splitters, sample[i*len(sample)/n])
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 // threshold is the cutoff of a top-k. It finds the rows that can still be among the first rows of
@@ -253,7 +254,7 @@ func (b *pruner) order(parts []scanMorsel) {
 			firsts[p.chunk], _ = b.first(p.chunk)
 		}
 	}
-	slices.SortStableFunc(parts, func(x, y scanMorsel) int { return b.compare(firsts[x.chunk], firsts[y.chunk]) })
+	sorting.Stable(parts, func(x, y scanMorsel) int { return b.compare(firsts[x.chunk], firsts[y.chunk]) })
 }
 
 // first returns the value of a chunk that comes first in the order. ok is false if the statistics

@@ -2,9 +2,9 @@ package plan
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/tables/summary"
 )
 
@@ -44,7 +44,7 @@ func (n *Scan) sortRanges(col int) []ChunkRange {
 			ranges = append(ranges, ChunkRange{chunk, s.Min.Int, s.Max.Int, covers})
 		}
 	}
-	slices.SortFunc(ranges, func(a, b ChunkRange) int { return cmp.Compare(a.From, b.From) })
+	sorting.Sort(ranges, func(a, b ChunkRange) int { return cmp.Compare(a.From, b.From) })
 	others := len(chunks) - len(ranges)
 	for i := 2; i < len(ranges); i++ {
 		if ranges[i-2].To >= ranges[i].From {

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 // The values of a hot key do not travel for its quantiles. The coordinator takes pivots around the
@@ -88,7 +89,7 @@ func (p *planner) hotKeys(f pending, keys []plan.Expr) (hot [][]column.Value) {
 	}
 	sample := p.sample(f, plan.Ascending(keys))
 	compare := func(a, b []column.Value) int { return slices.CompareFunc(a, b, column.Value.Compare) }
-	slices.SortFunc(sample, compare)
+	sorting.Sort(sample, compare)
 	for lo, hi := 0, 1; lo < len(sample); hi++ {
 		if hi < len(sample) && compare(sample[lo], sample[hi]) == 0 {
 			continue

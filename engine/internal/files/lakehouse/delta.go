@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
@@ -59,7 +60,7 @@ func (s *state) snapshot(root string) (*Snapshot, error) {
 		return nil, err
 	}
 	var files []*File
-	for _, k := range slices.SortedFunc(maps.Keys(s.files), func(a, b fileKey) int { return s.files[a].order - s.files[b].order }) {
+	for _, k := range sorting.Sorted(maps.Keys(s.files), func(a, b fileKey) int { return s.files[a].order - s.files[b].order }) {
 		file, ok := Below(root, k.path)
 		if !ok {
 			return nil, errOutside

@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/files/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/sor"
 )
@@ -84,7 +85,7 @@ func (l *deltaLog) replayLatest(ctx context.Context, finder *Finder) (*state, er
 	for l.commits[missing] != "" {
 		missing--
 	}
-	starts := slices.SortedFunc(maps.Keys(l.checkpoints), func(a, b checkpoint) int { return cmp.Compare(b.version, a.version) })
+	starts := sorting.Sorted(maps.Keys(l.checkpoints), func(a, b checkpoint) int { return cmp.Compare(b.version, a.version) })
 	var failed error
 	for _, c := range append(starts, checkpoint{version: -1}) {
 		if c.version < missing || c.version > l.version || len(l.checkpoints[c]) != c.parts {

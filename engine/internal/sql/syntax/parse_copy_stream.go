@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sorting"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/tables/names"
 	"github.com/eau2db/eau2/internal/types/sqltype"
@@ -135,7 +136,7 @@ func (p *queryParser) copyStreamOptions(st *CopyStream) {
 	if st.CSV {
 		st.Delimiter, st.Null = ',', ""
 	}
-	for _, o := range slices.SortedFunc(maps.Values(given), func(a, b option) int { return a.at - b.at }) {
+	for _, o := range sorting.Sorted(maps.Values(given), func(a, b option) int { return a.at - b.at }) {
 		p.check(p.copyStreamOption(st, o))
 	}
 	st.Escape = cmp.Or(st.Escape, st.Quote)

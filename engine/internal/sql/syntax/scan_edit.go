@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sorting"
 )
 
 // Edit replaces the bytes of a text from lo up to hi.
@@ -35,7 +36,7 @@ func (q *Query) Edited(edits []Edit) string {
 	byPosition := func(a, b Edit) int { return cmp.Or(cmp.Compare(a.lo, b.lo), cmp.Compare(a.hi, b.hi)) }
 	var text strings.Builder
 	from := q.Pos(q.Lo)
-	for _, e := range slices.Compact(slices.SortedStableFunc(slices.Values(edits), byPosition)) {
+	for _, e := range slices.Compact(sorting.Sorted(slices.Values(edits), byPosition)) {
 		if e.lo >= from {
 			text.WriteString(q.Source[from:e.lo] + e.text)
 			from = e.hi
