@@ -84,7 +84,7 @@ func (g *joinGraph) surplusOf(c cut) float64 {
 		return e
 	})
 	if c.place == afterJoin || plan.SideOf(cond, width) != plan.BothSides {
-		return all
+		return all + testWeight(cond)
 	}
 	if c.place == asPrefilter {
 		cond = prefilter(cond)
@@ -95,7 +95,14 @@ func (g *joinGraph) surplusOf(c cut) float64 {
 	if isSearchable(cond, width, c.splits) {
 		return min(rangeSurplus, all/2)
 	}
-	return all
+	return all + testWeight(cond)
+}
+
+// testWeight returns the logarithm of the number of candidates that one test of cond counts as. A
+// long condition should wait for the joins that leave few pairs.
+func testWeight(cond plan.Expr) float64 {
+	const usualSize, largest = 50, 1 << 14
+	return math.Log(max(1, float64(plan.ExprSize(cond, nil, largest))/usualSize))
 }
 
 // isSearchable reports whether a join finds the rows for which cond is true by a key, by sorting,

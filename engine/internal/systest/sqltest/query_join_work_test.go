@@ -100,6 +100,28 @@ func TestAKeyThatWarnsAndCanFailIsJoinedEarly(t *testing.T) {
 	}
 }
 
+func TestALongConditionWaitsForTheJoinsThatLeaveFewPairs(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e,
+		"CREATE TABLE p AS SELECT i AS id, '/' || i % 200 || '/item' || i AS path, 'b' || i % 58 AS brand FROM range(2000) r(i)",
+		"CREATE TABLE s AS SELECT i AS id, '/' || i || '/%' AS pattern FROM range(200) r(i)",
+		"CREATE TABLE v AS SELECT i % 2000 AS product, i AS seconds FROM range(30000) r(i)")
+	var pairs []string
+	for i := range 200 {
+		pairs = append(pairs, fmt.Sprintf("('%d', %d)", i*7, i%58))
+	}
+	query := `SELECT min(a.brand), arg_max(s.id, s.id), sum(total) FROM p a
+		JOIN s ON starts_with(a.path, rtrim(pattern, '%')) JOIN p b ON b.path LIKE pattern || 'item%'
+		JOIN (SELECT product, sum(seconds) % 100 AS total FROM v GROUP BY 1) ON product = b.id
+		WHERE (a.id::TEXT, substring(a.brand, 2)::INT) IN (` + strings.Join(pairs, ", ") + ") OR product < 500"
+	for _, operator := range RowsOf(t, e, "EXPLAIN ANALYZE "+query) {
+		if rows := operator[1].Int; rows > 100_000 {
+			t.Errorf("%d rows of %.100s", rows, operator[0].Str)
+		}
+	}
+}
+
 func TestAnOrThatWarnsBecomesJoinsWithKeys(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{})
