@@ -122,6 +122,7 @@ var rewordings = [][2]string{
 	{"a FLOAT has too few digits", "kept with the digits of a DOUBLE"},
 	{"its type is not meant for", "although a CAST"},
 	{`"1e400" is not DECIMAL`, `"1e400" read as NULL`},
+	{"'1e400'; they become NULL", `"1e400" read as NULL`},
 	{"types='c1 ", "ALTER TABLE t ALTER COLUMN v TYPE"},
 	{"has dropped the day", "shortened to fit its type"},
 	{"a decimal point, and commas between thousands", "read with the point as the decimal separator"},

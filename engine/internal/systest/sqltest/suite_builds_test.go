@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -46,6 +47,20 @@ func TestSuiteOnTwoBuilds(t *testing.T) {
 			return takeTurns(t, 2, a)
 		})
 	}
+}
+
+// internalName matches the name of a function that no statement writes, at the start of an error.
+var internalName = regexp.MustCompile(`error: [A-Z]+( [A-Z]+)+: `)
+
+// withoutNamesOfRelease returns got without the internal names that only a node of the last release
+// puts into its errors.
+func withoutNamesOfRelease(got, want string) string {
+	return internalName.ReplaceAllStringFunc(got, func(start string) string {
+		if *lastRelease == "" || strings.Contains(want, start) {
+			return start
+		}
+		return "error: "
+	})
 }
 
 func runOnTwoNodes(t *testing.T, name string, scripts []string, start func(t *testing.T) Querier) {

@@ -129,7 +129,9 @@ func runScripts(t *testing.T, scripts []string, open func(t *testing.T) Querier)
 
 func runScript(t *testing.T, path string, e Querier) {
 	s := &suite{engine: e}
-	datadriven.RunTest(t, path, s.run)
+	datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
+		return withoutNamesOfRelease(s.run(t, d), d.Expected)
+	})
 }
 
 // forAllNodes matches the statements that the session of each node must get.
