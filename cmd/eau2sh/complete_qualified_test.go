@@ -44,14 +44,20 @@ func TestCompletionOfMembersAndSchemas(t *testing.T) {
 		"SUMMARIZE ord|":                             "shop.orders",
 		"SELECT shop.orders.|":                       "id items",
 	} {
-		before, after, _ := strings.Cut(line, "|")
-		_, found := sh.candidates(before, after)
-		var got []string
-		for _, c := range found {
-			got = append(got, c.text)
-		}
-		if strings.Join(got, " ") != want {
-			t.Errorf("%s: got %q, want %s", line, got, want)
-		}
+		wantCandidates(t, sh, line, want)
+	}
+}
+
+// wantCandidates checks what Tab offers at the | of line.
+func wantCandidates(t *testing.T, sh *shell, line, want string) {
+	t.Helper()
+	before, after, _ := strings.Cut(line, "|")
+	_, found := sh.candidates(before, after)
+	var got []string
+	for _, c := range found {
+		got = append(got, c.text)
+	}
+	if strings.Join(got, " ") != want {
+		t.Errorf("%s: got %q, want %s", line, got, want)
 	}
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/eau2db/eau2/engine"
@@ -54,15 +53,7 @@ func TestCompletionFromTheStatement(t *testing.T) {
 		"SELECT wing| FROM read_csv('birds.csv', no_option = 1)":                 "",
 		"SELECT wing| FROM 'birds.csv":                                           "",
 	} {
-		before, after, _ := strings.Cut(line, "|")
-		_, found := sh.candidates(before, after)
-		var got []string
-		for _, c := range found {
-			got = append(got, c.text)
-		}
-		if strings.Join(got, " ") != want {
-			t.Errorf("%s: got %q, want %s", line, got, want)
-		}
+		wantCandidates(t, sh, line, want)
 	}
 	if err := sh.readRows(t.Context(), "SELECT 1", result.Err); err != nil {
 		t.Errorf("the transaction has not survived: %v", err)
