@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// A paged dictionary has the rank of each string. So a sample of every so many ranks tells between
+// A paged dictionary has the rank of each string. So a sample of evenly spaced ranks tells between
 // which ranks a value would be, and no other string needs to be unpacked.
 
 // ranksPerString is the number of ranks that are unpacked and searched in the time of one string.

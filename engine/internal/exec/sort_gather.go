@@ -25,7 +25,7 @@ type sortedColumn struct {
 	array func(order []radix.Entry) *column.Array
 }
 
-// batchRows returns how many of the first rows of order make a batch of about so many bytes.
+// batchRows returns how many of the first rows of order make a batch of about the given size.
 func batchRows(columns []sortedColumn, order []radix.Entry, bytes int64) int {
 	order = order[:min(len(order), vector.Size)]
 	if !slices.ContainsFunc(columns, func(c sortedColumn) bool { return c.weight != nil }) {

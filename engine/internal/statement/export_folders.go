@@ -16,7 +16,7 @@ import (
 
 // partitionFolders makes the folders of partitions on a disk. Their names are values, which the
 // file system must neither change nor merge, as it would lyon and LYON if it ignores case. So a
-// value gets more escapes where it needs them, as in town=%6Cyon, which readers decode all the same.
+// value gets more escapes where it needs them, as in town=%6Cyon, which readers also decode.
 type partitionFolders struct {
 	temp   string            // the directory that is being written
 	target string            // the directory that it will be merged with, or ""

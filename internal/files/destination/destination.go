@@ -29,7 +29,7 @@ type File struct {
 	stop     func() bool
 
 	written, flushed int64      // bytes; the system was asked to flush the first of them
-	reserved         int64      // the system was asked for the blocks of so many bytes
+	reserved         int64      // bytes whose blocks were requested from the system
 	flushing         sync.Mutex // is held while it is asked, which may wait for the disk
 }
 

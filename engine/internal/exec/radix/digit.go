@@ -28,7 +28,7 @@ func digitBetween(lo, hi Entry, width int) (d digit, values int) {
 	return d, int(d.of(hi)) + 1
 }
 
-// digitOf returns a digit of at most width bits for codes that have so many.
+// digitOf returns a digit of at most width bits for codes of a given length.
 func digitOf(partitionBits, orderBits, width int) digit {
 	up := min(max(width-partitionBits, 0), orderBits)
 	return digit{times: 1 << (32 + up - max(partitionBits-width, 0)), rest: uint(orderBits - up)}

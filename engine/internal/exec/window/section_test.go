@@ -90,7 +90,7 @@ func randomCall(t *testing.T, r *rand.Rand) plan.WindowCall {
 	return plan.WindowCall{Agg: aggs[r.IntN(len(aggs))], Frame: frame}
 }
 
-// resultsOf returns the results of each call, with sections of about so many rows.
+// resultsOf returns the results of each call, with sections of about the given length.
 func resultsOf(t *testing.T, n *plan.Window, cols []*vector.Vec, threads, rows int) [][]column.Value {
 	defer func(usual int) { runRows = usual }(runRows)
 	runRows = rows
