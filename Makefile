@@ -29,7 +29,8 @@ COLD = github.com/minio/minio-go/... github.com/modelcontextprotocol/... github.
 	github.com/prometheus/... github.com/miekg/dns/... github.com/spf13/... github.com/tinylib/... \
 	github.com/segmentio/... github.com/chzyer/... github.com/jackc/pgx/v5/pgtype \
 	github.com/apache/arrow-go/v18/arrow/compute/... github.com/apache/arrow-go/v18/parquet/... github.com/apache/thrift/... \
-	github.com/twmb/avro/... github.com/hashicorp/... google.golang.org/protobuf/... \
+	github.com/twmb/avro/... github.com/hashicorp/... google.golang.org/protobuf/... google.golang.org/grpc/... \
+	encoding/gob net/rpc go.etcd.io/raft/... \
 	github.com/apache/arrow-go/v18/arrow/flight/... github.com/jedib0t/go-pretty/v6/table \
 	$(addprefix github.com/eau2db/eau2/,cluster/gossip cluster/replicate cmd/eau2sh/internal/webui engine/iceberg \
 		engine/internal/backup engine/internal/pg/pgcatalog engine/web)
@@ -59,7 +60,7 @@ ARM_LONG  = $(KERNELS) ./cluster/internal/bloom $(addprefix ./internal/,types/sq
 
 # Wine runs the tests of the WINE_PACKAGES, the SQL suite, and the tests in the WINE_FILES.
 WINE_PACKAGES = ./cluster/internal/storage ./cluster/vfs/... $(addprefix ./internal/system/,errno osfile tempfile) \
-	$(addprefix ./internal/files/,filepool fileset objstore prefetch) ./engine/xlsx \
+	$(addprefix ./internal/files/,filepool fileset objstore prefetch) ./engine/xlsx ./engine/iceberg \
 	$(addprefix ./engine/internal/,backup exec/spool load $(addprefix files/,buffers columnfile lakehouse source))
 WINE_FILES = sor/input_test.go \
 	$(patsubst %,cmd/eau2sh/%_test.go,flags_home render_output system terminal_console_windows terminal_history) \

@@ -31,7 +31,8 @@ type table struct {
 }
 
 func newTable(t testing.TB, columns ...string) table {
-	return table{t, &icebergtest.Table{Dir: filepath.Join(t.TempDir(), "t"), Fields: icebergtest.Fields(columns...)}, OpenEngine(t, engine.Options{})}
+	dir := filepath.ToSlash(t.TempDir()) + "/t"
+	return table{t, &icebergtest.Table{Dir: dir, Fields: icebergtest.Fields(columns...)}, OpenEngine(t, engine.Options{})}
 }
 
 // ofPyIceberg returns a copy of a table that testdata/make.py has written.

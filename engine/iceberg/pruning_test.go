@@ -42,7 +42,7 @@ func TestTransformsKeepTheRowsAndPruneTheOtherFiles(test *testing.T) {
 		}
 		needed := strings.Split(t.ask("SELECT filename FROM iceberg_scan('@', filename = true) WHERE n = 19"), "@")[1]
 		t.check(filepath.Walk(t.Dir+"/data", func(path string, info os.FileInfo, err error) error {
-			if err == nil && !info.IsDir() && path != t.Dir+needed {
+			if err == nil && !info.IsDir() && filepath.ToSlash(path) != t.Dir+needed {
 				err = os.Remove(path)
 			}
 			return err
