@@ -179,7 +179,7 @@ func (q *query) feed(n plan.Node, s sink) error {
 	case *plan.Working:
 		return q.working(n, s)
 	case *plan.Union:
-		return q.union(n, s, true)
+		return q.plannedUnion(n, s)
 	case interface{ feed(*query, sink) error }: // made by a top-k, or an operator that spills
 		return n.feed(q, s)
 	case *plan.Join:

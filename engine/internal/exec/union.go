@@ -1,24 +1,36 @@
 package exec
 
 import (
+	"slices"
+
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
-// union runs the inputs one after the other. observed says that their rows count for n.
+// plannedUnion runs a union of the plan. The joins that replace a join on an OR have the same sides,
+// so the losses of such inputs are not added up.
+func (q *query) plannedUnion(n *plan.Union, s sink) error {
+	if i := slices.IndexFunc(n.Ins, joinsWarningSide); i >= 0 && slices.ContainsFunc(n.Ins[i+1:], joinsWarningSide) {
+		return q.overlapping(s).run(n, n)
+	}
+	return q.union(n, s, true)
+}
+
+func joinsWarningSide(n plan.Node) bool {
+	if _, isJoin := n.(*plan.Join); isJoin {
+		return slices.ContainsFunc(n.Inputs(), plan.Warns)
+	}
+	return slices.ContainsFunc(n.Inputs(), joinsWarningSide)
+}
+
+// union runs inputs that have different rows. observed says that their rows count for n.
 func (q *query) union(n *plan.Union, s sink, observed bool) error {
 	all := q.newConcatenation(s)
 	defer all.done()
-	var to plan.Node
 	if observed {
-		to = n
+		return all.run(n, n)
 	}
-	for i := 0; i < len(n.Ins) && !all.stopped; i++ {
-		if err := all.add(n.Ins[i], to); err != nil {
-			return err
-		}
-	}
-	return q.finish(s)
+	return all.run(n, nil)
 }
 
 // concatenation runs several plans into one sink. The morsels of each are numbered after those of
@@ -32,9 +44,24 @@ type concatenation struct {
 
 // newConcatenation returns one for s. The caller must finish s, and call done.
 func (q *query) newConcatenation(s sink) *concatenation {
-	c := &concatenation{q: q, sink: &seqSink{down: s, workers: make([]sinkWorker, q.threads)}}
+	c := q.overlapping(s)
 	c.next, c.done = q.sumLosses()
 	return c
+}
+
+// overlapping is newConcatenation for plans that may read the same rows. It needs no call of done.
+func (q *query) overlapping(s sink) *concatenation {
+	return &concatenation{q: q, sink: &seqSink{down: s, workers: make([]sinkWorker, q.threads)}, next: func() {}}
+}
+
+// run adds the inputs of n one after the other, and finishes the sink.
+func (c *concatenation) run(n *plan.Union, to plan.Node) error {
+	for i := 0; i < len(n.Ins) && !c.stopped; i++ {
+		if err := c.add(n.Ins[i], to); err != nil {
+			return err
+		}
+	}
+	return c.q.finish(c.sink.down)
 }
 
 // add runs a plan. Its rows count as input of the operator to, unless that is nil, as for

@@ -73,16 +73,25 @@ func MapJoinChecks(n Node, f func(Node) Node) Node {
 	return Transform(n, func(n Node) Node { return MapExprs(n, func(e Expr) Expr { return Rewrite(e, replace) }) })
 }
 
+// IsChecked reports whether e is a call with a JoinCheck.
+func IsChecked(e Expr) bool {
+	c, ok := e.(*Call)
+	return ok && c.JoinCheck != nil
+}
+
+// WithoutCheck returns the argument of a call that IsChecked, and other expressions as they are.
+func WithoutCheck(e Expr) Expr {
+	if IsChecked(e) {
+		return e.(*Call).Args[0]
+	}
+	return e
+}
+
 // Unchecked returns a for messages: without the calls that put off the errors of its arguments.
 func (a Agg) Unchecked() Agg {
 	a.Args = slices.Clone(a.Args)
 	for i, x := range a.Args {
-		a.Args[i] = Rewrite(x, func(e Expr) Expr {
-			if c, ok := e.(*Call); ok && c.JoinCheck != nil {
-				return c.Args[0]
-			}
-			return e
-		})
+		a.Args[i] = Rewrite(x, WithoutCheck)
 	}
 	return a
 }

@@ -134,6 +134,11 @@ func AnyNode(n Node, f func(Node) bool) bool {
 	return f(n) || slices.ContainsFunc(n.Inputs(), func(in Node) bool { return AnyNode(in, f) })
 }
 
+// Warns reports whether n or a node below it may warn of values that it cannot convert.
+func Warns(n Node) bool {
+	return AnyNode(n, func(n Node) bool { return Reporters(Exprs(n)...) > 0 })
+}
+
 // AnyCall reports whether f is true for a call in the expressions of n itself.
 func AnyCall(n Node, f func(*Call) bool) bool {
 	found := func(e Expr) bool {

@@ -92,11 +92,11 @@ func (s *estimator) scanRows(n *plan.Scan) float64 {
 
 // sampledScan returns the scan that a sample reads for n.
 func sampledScan(n *plan.Scan) *plan.Scan {
-	if n = prunedScan(n); n.Filter == nil || !plan.AnySubexpr(n.Filter, isChecked) {
+	if n = prunedScan(n); n.Filter == nil || !plan.AnySubexpr(n.Filter, plan.IsChecked) {
 		return n
 	}
 	unchecked := *n // a sample must start no check
-	unchecked.Filter = plan.Rewrite(n.Filter, withoutCheck)
+	unchecked.Filter = plan.Rewrite(n.Filter, plan.WithoutCheck)
 	return &unchecked
 }
 

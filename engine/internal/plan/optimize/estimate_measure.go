@@ -95,7 +95,7 @@ func (s *estimator) proveUnique(scan *plan.Scan, col int) bool {
 // a file, or many more rows than gain.
 func (o Options) provesNoError(n plan.Node, gain func() float64) bool {
 	isFile := func(s *plan.Scan) bool { return s.Table.Traits().BaseID == "" }
-	if o.Read == nil || !hasSameRows(n) || !runsAlone(n) {
+	if o.Read == nil || !repeatable(n) || !runsAlone(n) {
 		return false
 	}
 	if slices.ContainsFunc(plan.Leaves[*plan.Scan](n), isFile) || !paysToRead(scannedRows(n), gain()) {

@@ -75,8 +75,8 @@ func termSelectivity(n plan.Node, e plan.Expr) float64 {
 		switch f := e.Func; {
 		case isRecheck(e):
 			return 1
-		case isChecked(e):
-			return Selectivity(n, withoutCheck(e))
+		case plan.IsChecked(e):
+			return Selectivity(n, plan.WithoutCheck(e))
 		case prefiltered(e) != nil:
 			return Selectivity(n, prefiltered(e))
 		case f.Equality:

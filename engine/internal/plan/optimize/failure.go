@@ -14,7 +14,7 @@ func canFail(e plan.Expr) bool { return anyUnguarded(e, plan.CanFail) }
 // case, but what is computed from the rows of a result must not. It also counts the errors that
 // start a plan.JoinCheck, which takes time.
 func canFailOrWarn(e plan.Expr) bool {
-	return canFail(e) || plan.Reporters(e) > 0 || plan.AnySubexpr(e, isChecked)
+	return canFail(e) || plan.Reporters(e) > 0 || plan.AnySubexpr(e, plan.IsChecked)
 }
 
 // canFailIn is canFail for the rows of n, whose statistics may exclude an overflow.

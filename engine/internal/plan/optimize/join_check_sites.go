@@ -188,19 +188,6 @@ func mayDropRows(n plan.Node, side plan.Side) bool {
 	return !j.KeepRight
 }
 
-func isChecked(e plan.Expr) bool {
-	c, ok := e.(*plan.Call)
-	return ok && c.JoinCheck != nil
-}
-
-// withoutCheck returns the argument of a call that isChecked, and other expressions as they are.
-func withoutCheck(e plan.Expr) plan.Expr {
-	if isChecked(e) {
-		return e.(*plan.Call).Args[0]
-	}
-	return e
-}
-
 func try(e plan.Expr) *plan.Call { return plan.TypedCall(function.Try, plan.TypeOf(e), e) }
 
 func mapChildren(e plan.Expr, f func(plan.Expr) plan.Expr) plan.Expr {

@@ -99,7 +99,7 @@ func (r *joinReduction) canFail(n plan.Node) bool {
 		return true
 	}
 	return slices.ContainsFunc(plan.Exprs(n), func(e plan.Expr) bool {
-		return canFail(e) || r.distrustsChecks && plan.AnySubexpr(e, isChecked)
+		return canFail(e) || r.distrustsChecks && plan.AnySubexpr(e, plan.IsChecked)
 	})
 }
 

@@ -89,13 +89,12 @@ func nearestCondition(j *plan.Join, w *plan.Window, cols []plan.Expr) (on plan.E
 	return plan.And(on, plan.Operator(ranges[0].Flipped().sign(), value, plan.Shift(ranges[0].Left, width)))
 }
 
-// repeatable reports whether n can run several times, with the same rows and no further warnings.
-func repeatable(n plan.Node) bool {
-	return hasSameRows(n) && !plan.AnyNode(n, func(n plan.Node) bool { return plan.Reporters(plan.Exprs(n)...) > 0 })
-}
+// repeatable reports whether n can run several times, with the same rows. A value that several runs
+// cannot convert counts once in its warning, unless they are in different inputs of a union.
+func repeatable(n plan.Node) bool { return !plan.AnyNode(n, mayChangeRows) }
 
-// hasSameRows reports whether n can run several times, with the same rows.
-func hasSameRows(n plan.Node) bool { return !plan.AnyNode(n, mayChangeRows) }
+// repeatsSilently reports whether n is repeatable, and has no warnings that a union could add up.
+func repeatsSilently(n plan.Node) bool { return repeatable(n) && !plan.Warns(n) }
 
 // mayChangeRows reports whether n itself may return other rows in a second run, or cannot have one.
 func mayChangeRows(n plan.Node) bool {

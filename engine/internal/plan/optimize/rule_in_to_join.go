@@ -88,7 +88,7 @@ func TakesAnyOrder(n plan.Node, above bool) bool {
 // to read again. Otherwise it returns n.
 func RowsAmong(n, few plan.Node) plan.Node {
 	const factor = 8
-	if !repeatable(few) || plan.Size(few) > maxSplitSize || plan.MaxRows(n) < inJoinValues || !slices.Equal(plan.Kinds(n), plan.Kinds(few)) ||
+	if !repeatsSilently(few) || plan.Size(few) > maxSplitSize || plan.MaxRows(n) < inJoinValues || !slices.Equal(plan.Kinds(n), plan.Kinds(few)) ||
 		plan.HasParams(n) || plan.HasParams(few) || hasSubqueries(n) || hasSubqueries(few) || plan.ReadsWorking(few) || factor*Rows(few) > Rows(n) {
 		return n
 	}

@@ -177,7 +177,7 @@ func (p *pruner) outcomes(e plan.Expr) outcomes {
 			return inOutcomes(e, e.List, r)
 		}
 	case *plan.Call:
-		if isRecheck(e) || isChecked(e) {
+		if isRecheck(e) || plan.IsChecked(e) {
 			return p.outcomes(e.Args[0])
 		}
 		if cond := prefiltered(e); cond != nil { // it need not pass the rows that its condition drops

@@ -28,7 +28,7 @@ func (s *estimator) reduceGroups(n plan.Node) plan.Node {
 		}
 	}
 	small := ins[1-large]
-	if kept || s.rows(ins[large]) < max(inJoinValues, factor*s.rows(small)) || !plan.Rescannable(small) || !repeatable(small) {
+	if kept || s.rows(ins[large]) < max(inJoinValues, factor*s.rows(small)) || !plan.Rescannable(small) || !repeatsSilently(small) {
 		return n
 	}
 	ins[large] = withMatchingGroups(ins[large], small, keys)
@@ -74,7 +74,7 @@ func topKWith(n plan.Node, keys []plan.JoinKey) (plan.Node, []plan.JoinKey) {
 	}
 	var below []plan.JoinKey
 	if s, ok := n.(*plan.Sort); ok && s.Limit >= 0 {
-		if s.Limit > maxReducingRows || !plan.Rescannable(s.Input) || !repeatable(s) {
+		if s.Limit > maxReducingRows || !plan.Rescannable(s.Input) || !repeatsSilently(s) {
 			return nil, nil
 		}
 		for _, k := range keys {

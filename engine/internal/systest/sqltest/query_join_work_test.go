@@ -152,6 +152,41 @@ func TestAnOrThatWarnsBecomesJoinsWithKeys(t *testing.T) {
 	}
 }
 
+// Each of the joins that replace an OR reads both sides, but a value counts only once.
+func TestAnOrBecomesJoinsWithKeysThoughASideWarns(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{})
+	RunAll(t, e,
+		"CREATE TABLE a AS SELECT IF(i % 100 = 7, 'x', (i % 300)::TEXT) s, 'c' || i % 500 AS t, i FROM range(3000) r(i)",
+		"CREATE TABLE b AS SELECT i AS id, 'c' || i AS t FROM range(3000) r(i)")
+	const side = "(SELECT i, t, max(s::INT) AS n FROM a GROUP BY i, t) a"
+	warning := regexp.MustCompile(`NULL for (at least )?30 values`)
+	joinOnOr := regexp.MustCompile(`(?i)join on .* OR `)
+	for _, from := range []string{
+		side + " JOIN b ON b.id = a.n OR a.t = b.t",
+		"b LEFT JOIN " + side + " ON b.id = a.n OR a.t = b.t",
+		"b FULL JOIN " + side + " ON b.id = a.n OR a.t = b.t",
+		"b WHERE EXISTS (SELECT 1 FROM " + side + " WHERE b.id = a.n OR a.t = b.t)",
+		"b WHERE id NOT IN (SELECT n FROM " + side + " WHERE a.i < b.id)",
+	} {
+		query := "SELECT count(*) FROM " + from
+		if shown := Text(t, e, "EXPLAIN "+query, false); joinOnOr.MatchString(shown) {
+			t.Errorf("a join tests all pairs:\n%s", shown)
+		}
+		if got := Text(t, e, query, false); !warning.MatchString(got) {
+			t.Errorf("%s gives %s, want a warning of 30 values", query, got)
+		}
+	}
+	for query, count := range map[string]string{
+		"SELECT sum(s::INT) FROM (FROM a WHERE i < 1500 UNION ALL SELECT a.* FROM a JOIN b ON i = id AND i >= 1500)": "30",
+		"SELECT sum(s::INT) FROM a JOIN b ON a.i = b.id OR a.t = b.t":                                                "55",
+	} {
+		if got := Text(t, e, query, false); !strings.Contains(got, "NULL for "+count+" values") {
+			t.Errorf("%s gives %s, want a warning of %s values", query, got, count)
+		}
+	}
+}
+
 // An OR that may guard a warning is not split, so the fewest rows should reach it.
 func TestAnOrOfThreeTablesIsTestedBeforeRowsMultiply(t *testing.T) {
 	t.Parallel()

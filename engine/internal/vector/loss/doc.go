@@ -6,6 +6,6 @@
 //
 // A count is never too high. Tallies are added only if they are about different rows: those of
 // workers, of nodes, and of the inputs of a union. If they may be about the same rows, as for two
-// expressions over one column or an operator that is retried, the greater one counts, and the
-// warning says "at least".
+// expressions over one column, an operator that is retried, or the joins that replace one on an OR,
+// the greater one counts, and the warning says "at least".
 package loss
