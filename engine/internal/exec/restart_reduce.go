@@ -1,7 +1,6 @@
 package exec
 
 import (
-	"cmp"
 	"context"
 	"errors"
 
@@ -80,12 +79,8 @@ func (r *restarts) store(ctx context.Context, n plan.Node) (plan.Node, error) {
 	o := r.o.forAnotherPlan()
 	o.ExactOrder, o.isReduced = true, true
 	t := NewTable("the side of a join", n.Fields(), o)
-	err := InOrder(ctx, optimize.Unshare(n), o, t.Add)
-	if err == nil {
-		err = t.Flush()
-	}
-	if err != nil {
-		return nil, cmp.Or(t.Release(), err)
+	if err := t.Finish(InOrder(ctx, optimize.Unshare(n), o, t.Add)); err != nil {
+		return nil, err
 	}
 	r.tables = append(r.tables, t)
 	return plan.NewScan(t), nil

@@ -43,7 +43,18 @@ func NewTable(name string, fields []column.Field, o Options) *Table {
 	return &Table{name: name, fields: fields, memory: o.Memory, space: o.Space}
 }
 
-// Add stores b. Flush must follow the last batch.
+// Finish takes the error of what has added the rows. It flushes t, or releases it after an error.
+func (t *Table) Finish(err error) error {
+	if err == nil {
+		err = t.Flush()
+	}
+	if err != nil {
+		return cmp.Or(t.Release(), err)
+	}
+	return nil
+}
+
+// Add stores b. Flush or Finish must follow the last batch.
 func (t *Table) Add(b *vector.Batch) error {
 	bytes := b.Bytes()
 	if half := b.Len() / 2; bytes > tableChunkBytes && half > 0 {

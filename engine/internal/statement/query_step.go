@@ -1,7 +1,6 @@
 package statement
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -211,12 +210,8 @@ func (c *Core) defers(n plan.Node, readBySteps bool) bool {
 func (pl *planner) fill(ctx context.Context, s *step) (*exec.Table, error) {
 	t := exec.NewTable(s.name, s.plan.Fields(), pl.core.Runner.Options(ctx))
 	pl.tables.hold(t)
-	err := pl.core.runStep(ctx, s, t.Add)
-	if err == nil {
-		err = t.Flush()
-	}
-	if err != nil {
-		return nil, cmp.Or(t.Release(), err)
+	if err := t.Finish(pl.core.runStep(ctx, s, t.Add)); err != nil {
+		return nil, err
 	}
 	return t, nil
 }
