@@ -35,6 +35,7 @@ type sorter struct {
 
 	order   []radix.Entry
 	columns []sortedColumn
+	widened int64 // see sortedRows
 }
 
 // newSort returns the breaker of n.
@@ -221,7 +222,7 @@ func leadingEntries(all []radix.Entry, n int) []radix.Entry {
 
 // collect returns the rows of all workers in the order of the input.
 func (s *sorter) collect() (sortedRows, error) {
-	rows := sortedRows{by: s.node.Keys}
+	rows := sortedRows{by: s.node.Keys, mem: s.mem}
 	for _, w := range s.workers {
 		if w == nil {
 			continue
@@ -261,6 +262,7 @@ func (s *sorter) finish(ctx context.Context) error {
 	}
 	s.order = order
 	s.columns, err = rows.columns(ctx, c, s.threads)
+	s.widened = rows.widened
 	return err
 }
 
@@ -281,6 +283,7 @@ func (s *sorter) read(_ context.Context, _, m int, push func(*vector.Batch) erro
 
 func (s *sorter) release() {
 	s.order, s.columns = nil, nil // the query may still refer to s while its next pass fills
+	s.mem.Shrink(s.widened)
 	for _, w := range s.workers {
 		if w != nil {
 			s.mem.Shrink(w.memory)

@@ -114,11 +114,49 @@ func (r *sortedRows) column(ctx context.Context, c *comparer, i, threads int) (s
 	case r.hasTexts(i) && !r.allUUIDs(i):
 		return r.texts(i, onThreads(ctx, threads))
 	}
+	// One wide part widens all rows of a copy, and the parts of a table stay beside it. UUIDs
+	// free more than 8 bytes a row, so they never need inParts.
+	freed := r.columnBytes(i)
+	most := max(8*int64(r.n)+int64(r.n+7)/8-freed, 0)
+	if most > 0 && r.mem.TryGrow(most, "ORDER BY") != nil {
+		return r.inParts(i).column(), nil
+	}
 	w, err := r.whole(ctx, i, threads)
 	if err != nil {
+		r.mem.Shrink(most)
 		return sortedColumn{}, err
 	}
+	more := min(max(w[0].Size()-freed, 0), most)
+	r.mem.Shrink(most - more)
+	r.widened += more
 	return w.column(), nil
+}
+
+// columnBytes returns what the parts have reserved for the numbers, codes or UUIDs of column i.
+func (r *sortedRows) columnBytes(i int) (bytes int64) {
+	for k := range r.parts {
+		switch p := &r.parts[k]; {
+		case p.hasUUIDs(i):
+			bytes += p.own[i].Size()
+		case p.arrays[i] != nil:
+			bytes += vector.KeptBytes(p.arrays[i], p.n)
+		default:
+			bytes += vecValueBytes * int64(p.n)
+		}
+	}
+	return bytes
+}
+
+// inParts is whole without a copy of the arrays, whose layouts may differ.
+func (r *sortedRows) inParts(i int) arrayWindows {
+	w := r.windows(i)
+	for k := range w {
+		if w[k].Array == nil {
+			w[k] = arrayWindow{Array: r.parts[k].vecs[i].Array()}
+		}
+	}
+	r.drop(i)
+	return w
 }
 
 // drop lets column i of the parts be freed.
@@ -217,9 +255,16 @@ func (r *sortedRows) whole(ctx context.Context, i, threads int) (arrayWindows, e
 	return w, nil
 }
 
-// column returns the column of windows whose arrays have the same layout, other than Plain.
+// column returns the column of windows whose layouts are not Plain, and differ at most in width.
 func (w arrayWindows) column() sortedColumn {
 	s := sortedColumn{typ: w[0].Type, dict: w[0].Dict}
+	if slices.ContainsFunc(w, func(a arrayWindow) bool { return a.Valid != nil }) {
+		s.null = w.isNull
+	}
+	if slices.ContainsFunc(w, func(a arrayWindow) bool { return a.Layout != w[0].Layout }) {
+		s.fill = w.fillFromAnyWidths
+		return s
+	}
 	switch w[0].Layout {
 	case column.Bits:
 		s.fill = func(v *vector.Vec, order []radix.Entry) {
@@ -247,10 +292,24 @@ func (w arrayWindows) column() sortedColumn {
 	case column.UUIDs:
 		s.array = w.uuids
 	}
-	if slices.ContainsFunc(w, func(a arrayWindow) bool { return a.Valid != nil }) {
-		s.null = w.isNull
-	}
 	return s
+}
+
+func (w arrayWindows) fillFromAnyWidths(v *vector.Vec, order []radix.Entry) {
+	for k, e := range order {
+		switch a, row := w.at(e); a.Layout {
+		case column.Int8:
+			v.Int[k] = int64(a.I8[row])
+		case column.Int16:
+			v.Int[k] = int64(a.I16[row])
+		case column.Int32:
+			v.Int[k] = int64(a.I32[row])
+		case column.Int64:
+			v.Int[k] = a.I64[row]
+		default:
+			v.Code[k] = a.Code(row)
+		}
+	}
 }
 
 // at returns the array of a row, and its index there.

@@ -29,6 +29,9 @@ type sortedRows struct {
 	n     int
 	// keepsForms lets parts have own arrays in place of texts. pick does not take these.
 	keepsForms bool
+
+	mem     *Memory // pays for widened
+	widened int64   // what the copies of columns take beyond their parts
 }
 
 // sortPart is a batch of rows. A column is a vector, or a window of the array of a chunk, which is
@@ -72,20 +75,23 @@ func (r *sortedRows) add(b *vector.Batch, keys []*vector.Vec) (bytes int64) {
 			p.vecs = make([]*vector.Vec, b.Width())
 		}
 		p.vecs[i] = b.Take(i)
-		bytes += vector.VecBytes + 12*int64(p.n)
+		bytes += vector.VecBytes + vecValueBytes*int64(p.n)
 		if a, _, _, stored := b.Array(i); !stored || a.Transient { // the strings of a stored column belong to the chunk
 			bytes += p.vecs[i].TextLen()
 		}
 	}
 	for _, k := range keys {
 		if k != nil {
-			bytes += 12*int64(p.n) + k.TextLen()
+			bytes += vecValueBytes*int64(p.n) + k.TextLen()
 		}
 	}
 	r.parts = append(r.parts, p)
 	r.n += p.n
 	return bytes + 16*int64(p.n)
 }
+
+// vecValueBytes is the memory that a sort reserves for a value of a vector.
+const vecValueBytes = 12
 
 // arrayBytes is the memory of an array without its values.
 const arrayBytes = int64(unsafe.Sizeof(column.Array{}))
@@ -139,7 +145,7 @@ func (r *sortedRows) bytes() int64 {
 	if len(r.parts) == 0 {
 		return 0
 	}
-	n := int64(r.n) * int64(12*(len(r.parts[0].arrays)+len(r.by))+16)
+	n := int64(r.n) * int64(vecValueBytes*(len(r.parts[0].arrays)+len(r.by))+16)
 	for _, p := range r.parts {
 		for _, vecs := range [][]*vector.Vec{p.vecs, p.keys} {
 			for _, v := range vecs {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -216,4 +217,66 @@ func (s *scan) readAll(t *testing.T, w sinkWorker) error {
 		}
 	}
 	return nil
+}
+
+// TestASortChargesTheColumnsThatItWidens has narrow chunks, and one wide value in each column.
+func TestASortChargesTheColumnsThatItWidens(t *testing.T) {
+	const width = 24
+	r, fields := rand.New(rand.NewPCG(14, 14)), make([]column.Field, width+1)
+	rows := make([][]column.Value, 60_000)
+	for i := range rows {
+		for c := range width {
+			fields[c] = column.Field{Name: fmt.Sprint("c", c), Type: column.Int}
+			rows[i] = append(rows[i], column.IntValue(r.Int64N(100)<<(i/20_000*10)))
+		}
+		rows[i] = append(rows[i], column.StringValue(fmt.Sprint(r.IntN(1+i/100))))
+		rows[i][2+i%4] = column.Null(column.Int)
+	}
+	fields[width] = column.Field{Name: "s", Type: column.String}
+	for c := range width {
+		rows[c][c] = column.IntValue(1 << 40)
+	}
+	table := newTable(fields, rows, 5000)
+	n := sortedBy(table, 0)
+	want := stablySorted(rows, n.Keys)
+	liveBytes := func() int64 {
+		var stats runtime.MemStats
+		runtime.GC()
+		runtime.GC() // empties the pools
+		runtime.ReadMemStats(&stats)
+		return int64(stats.HeapAlloc)
+	}
+	for _, budget := range []int64{5 << 20, 64 << 20} {
+		before, s := liveBytes(), newSort(n, 2, NewMemory(budget))
+		w, _ := s.worker(0)
+		err := newScan(t.Context(), scanAll(table), Options{}, 1, false).readAll(t, w)
+		p := &s.workers[0].rows.parts[0]
+		p.vecs = make([]*vector.Vec, len(fields))
+		for c := range fields { // as after a selective filter
+			p.vecs[c], p.arrays[c] = p.column(c), nil
+		}
+		if err := errors.Join(err, s.finish(t.Context())); err != nil {
+			t.Fatal(err)
+		}
+		if taken := liveBytes() - before; taken > s.mem.Used()+2<<20 {
+			t.Errorf("the sort has %d bytes, and has reserved %d", taken, s.mem.Used())
+		}
+		at := 0
+		for m := range s.morsels() {
+			err = errors.Join(err, s.read(t.Context(), 0, m, func(b *vector.Batch) error {
+				for i := range b.Len() * len(fields) {
+					row, c := i/len(fields), i%len(fields)
+					if got := b.Col(c).Value(row); got != want[at+row][c] {
+						return fmt.Errorf("row %d has %v for %v", at+row, got, want[at+row][c])
+					}
+				}
+				at += b.Len()
+				return nil
+			}))
+		}
+		s.release()
+		if err != nil || at != len(rows) || s.mem.Used() != 0 {
+			t.Errorf("%d rows, and %d bytes stay: %v", at, s.mem.Used(), err)
+		}
+	}
 }
