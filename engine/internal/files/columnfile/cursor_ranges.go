@@ -20,6 +20,12 @@ type rangedChunk struct {
 	whole *column.Array // all rows, if they had to be decoded at once; may be nil
 }
 
+// columnChunk identifies a chunk of a column. Several cursors may read its ranges.
+type columnChunk struct {
+	column *fileColumn
+	chunk  int
+}
+
 // Seekable implements contract.RangeCursor.
 func (r *fileCursor) Seekable(chunk, col int) bool {
 	f, c := r.file, r.file.columns[col].Load()
@@ -87,9 +93,11 @@ func (r *fileCursor) decodeRange(
 		return nil, fileset.Wrap("read", f.name, err)
 	}
 	c.decoded(k.chunk, f.ChunkRows(k.chunk), a, time.Since(began))
-	loss.From(ctx).Merge(r.lost.Take()...)
 	if a = c.complete(a, f.Chunks()); a.N > len(some) {
-		k.whole = a
+		k.whole, lo, n = a, 0, a.N
+	}
+	if losses := r.lost.Take(); losses != nil {
+		loss.From(ctx).AddRange(columnChunk{c, k.chunk}, lo, lo+n, losses...)
 	}
 	return a, nil
 }

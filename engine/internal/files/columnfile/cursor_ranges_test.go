@@ -1,11 +1,17 @@
 package columnfile_test
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
+	"math"
 	"math/rand"
+	"os"
 	"path/filepath"
 	"sync/atomic"
 	"testing"
+
+	"github.com/apache/arrow-go/v18/arrow"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine"
@@ -13,7 +19,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/files/buffers"
 	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/files/input"
+	"github.com/eau2db/eau2/engine/internal/files/parquet"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/contract"
 )
@@ -106,6 +115,38 @@ func TestLargeRowGroupsGiveTheSameRowsWithAnyThreads(t *testing.T) {
 		e := OpenEngine(t, engine.Options{Threads: threads})
 		if got := Text(t, e, fmt.Sprintf(query, "'"+file+"'"), false); got != want {
 			t.Errorf("with %d threads:\n%s\nwant:\n%s", threads, got, want)
+		}
+	}
+}
+
+func TestTheNaNsOfAllRangesOfAChunkAreCountedOnce(t *testing.T) {
+	const rows, step = 16 << 10, 4 << 10
+	file, numbers := filepath.Join(t.TempDir(), "f.parquet"), vector.Make(column.Float, rows)
+	for i := range rows {
+		numbers.Float[i] = float64(i)
+		if i%8 == 3 {
+			numbers.Float[i] = math.NaN()
+		}
+	}
+	var out bytes.Buffer
+	w := parquet.NewWriter(&out, []parquet.Column{{Name: "x", Type: arrow.PrimitiveTypes.Float64}})
+	err := errors.Join(w.Write(vector.NewBatchWith(rows, []*vector.Vec{numbers}, nil)), w.Close())
+	if err := errors.Join(err, os.WriteFile(file, out.Bytes(), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	f := openLocal(t, file, exec.NewMemory(1<<30))
+	for scans := 1; scans <= 2; scans++ {
+		var lost loss.Tally
+		ctx := loss.With(task.Once(t.Context()), &lost)
+		for i := range scans * rows / step { // as if each range had another worker
+			cursor := f.Cursor(ctx).(contract.RangeCursor)
+			defer cursor.Close()
+			if _, err := cursor.ReadRange(ctx, 0, 0, i*step%rows, step, nil); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got := lost.Take(); len(got) != 1 || got[0].Rows != rows/8 || got[0].AtLeast != (scans > 1) {
+			t.Errorf("%d scans have lost %v", scans, got)
 		}
 	}
 }

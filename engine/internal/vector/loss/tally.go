@@ -58,6 +58,7 @@ func (l Loss) merge(o Loss, disjoint bool) Loss {
 type Tally struct {
 	mu      sync.Mutex
 	counts  map[counter]Loss
+	ranges  map[pass][]rowRange // the rows that AddRange has counted
 	partial bool
 	some    atomic.Bool // counts is not empty; clean data takes no lock
 
@@ -77,6 +78,10 @@ func (t *Tally) Add(site any, losses ...Loss) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.add(site, losses...)
+}
+
+func (t *Tally) add(site any, losses ...Loss) {
 	if t.counts == nil {
 		t.counts = map[counter]Loss{}
 	}
@@ -167,6 +172,7 @@ func (t *Tally) Take() (losses []Loss) {
 		}
 	}
 	clear(t.counts)
+	clear(t.ranges)
 	t.some.Store(false)
 	return losses
 }
