@@ -357,7 +357,7 @@ func (r *chunkReader) picksRows(i int) bool {
 	if r.cached[i] || r.left() > r.size/fewTexts {
 		return false
 	}
-	if r.left() <= r.size/fewRows {
+	if r.left() <= r.size/fewRows || r.enough { // a limit keeps few rows even of a short chunk
 		return true
 	}
 	return r.ranges != nil && r.ranges.Size(r.morsel.chunk, r.scan.node.Cols[i], r.lo, r.size) > longText*int64(r.size)

@@ -192,6 +192,16 @@ func TestCursorsGiveWhatATableInMemoryGives(t *testing.T) {
 	}
 }
 
+func TestALimitReadsOnlyItsRowsOfAShortChunk(t *testing.T) {
+	const rows, limit = 6000, 1000
+	chunk := textTable(rows, rows)
+	n, cold := optimised(t, fmt.Sprint("SELECT s FROM t LIMIT ", limit), chunk), newColdTable(chunk)
+	checkRows(t, collect(t, cold.in(n), 2), collect(t, n, 1))
+	if read := cold.values[3]; read != limit {
+		t.Errorf("%d values were read", read)
+	}
+}
+
 func TestWorkersShareASingleChunk(t *testing.T) {
 	chunk := textTable(morselRows+100, morselRows+100)
 	for _, query := range coldQueries[1:6] {
