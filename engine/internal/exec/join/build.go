@@ -76,6 +76,7 @@ type tableColumn struct {
 }
 
 // sourceOf returns the column from which all values of e come unchanged, or else the zero value.
+// Unlike plan.ScanOf, it looks through a union, whose scans have different filters and rows.
 func sourceOf(n plan.Node, e plan.Expr) (source tableColumn) {
 	c, ok := e.(*plan.Column)
 	if !ok {
