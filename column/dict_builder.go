@@ -49,7 +49,8 @@ type DictBuilder struct {
 	checks    []float64 // limits of the checks to come
 	used      bool      // a chunk has codes
 	unindexed bool      // the slots are empty: see Seed and dictEncoder.newCodes
-	enlarging int       // the number of slots that makeRoom has last begun to enlarge
+	enlarging bool      // makeRoom is copying the table
+	enlarged  sync.Cond // it has finished
 	seedRanks []uint32  // the sort ranks of the strings given to Seed; may be nil
 
 	// The first strings came from origin, where they have these ranks.
@@ -63,10 +64,12 @@ func NewDictBuilder(limit int) *DictBuilder {
 	if limit <= 0 || limit > maxDictStrings {
 		limit = maxDictStrings
 	}
-	return &DictBuilder{
+	d := &DictBuilder{
 		id: new(byte), limit: limit, textLimit: maxDictText, table: newDictTable(),
 		nextCheck: firstCheck, checks: checkFractions,
 	}
+	d.enlarged.L = &d.mu
+	return d
 }
 
 // Ask makes d call grow before it takes more memory. If grow returns an error, the dictionary
@@ -79,6 +82,7 @@ func (d *DictBuilder) Code(s string) (code uint32, ok bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.used = true
+	d.makeRoom(1, min(len(s), maxDictString))
 	code, _, ok = d.code(s, stringhash.Of(s))
 	return code, ok
 }
@@ -137,49 +141,7 @@ func (d *DictBuilder) room(n int) bool {
 }
 
 // mustEnlarge reports whether the next string needs more slots at once.
-func (d *DictBuilder) mustEnlarge() bool {
-	if d.enlarging == len(d.table.slots) {
-		return 8*d.table.size() > 7*len(d.table.slots)
-	}
-	return !d.unindexed && d.table.isCrowded(1)
-}
-
-// makeRoom gives a large table more slots if some more strings would crowd it. The caller holds the
-// lock. makeRoom releases that meanwhile, so that others go on adding strings to the old slots.
-func (d *DictBuilder) makeRoom(more int) {
-	t := d.table
-	isDue := len(t.slots) >= stringhash.CachedSlots && t.isCrowded(more) && !d.full.Load()
-	if !isDue || d.enlarging == len(t.slots) || d.unindexed {
-		return
-	}
-	if d.grow != nil && d.grow(int64(slotBytes*t.nextSlots())) != nil {
-		d.full.Store(true)
-		return
-	}
-	d.enlarging = len(t.slots)
-	d.mu.Unlock()
-	slots := t.enlarged()
-	d.mu.Lock()
-	d.replaceSlots(t, slots)
-}
-
-// replaceSlots gives the table more slots, which have the strings of t, an earlier copy. It drops
-// them if others have filled the old slots meanwhile, and could not wait. The caller holds the
-// lock, which is released while many later strings are added.
-func (d *DictBuilder) replaceSlots(t dictTable, slots stringhash.Slots) {
-	for len(d.table.slots) == len(t.slots) {
-		first := t.size()
-		t = d.table
-		if t.size()-first <= batchRows {
-			t.index(slots, first)
-			d.table.slots = slots
-			return
-		}
-		d.mu.Unlock()
-		t.index(slots, first)
-		d.mu.Lock()
-	}
-}
+func (d *DictBuilder) mustEnlarge() bool { return !d.enlarging && !d.unindexed && d.table.isCrowded(1) }
 
 // pays checks, at nextCheck strings, whether the dictionary should accept more.
 func (d *DictBuilder) pays() bool {

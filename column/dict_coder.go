@@ -30,7 +30,7 @@ func (c *dictEncoder) code(b []byte) (code uint32, ok bool) {
 	}
 	c.lock()
 	defer c.unlock()
-	c.dict.makeRoom(1)
+	c.dict.makeRoom(1, min(len(s), maxDictString))
 	code, added, ok := c.dict.code(s, hash)
 	if added {
 		c.added++
@@ -92,12 +92,14 @@ func (c *dictEncoder) newCodes(dst []uint32, text []byte, start, end []uint32, k
 
 // resolve finds the codes of the rows that lookUp has missed.
 func (c *dictEncoder) resolve(miss []uint8, dst []uint32, b *stringhash.Batch, text []byte, start, end []uint32) bool {
+	bytes := 0
 	for k, i := range miss {
 		b.Hashes[k] = b.Hashes[i]
+		bytes += int(min(end[i]-start[i], maxDictString))
 	}
 	c.lock()
 	defer c.unlock()
-	c.dict.makeRoom(len(miss))
+	c.dict.makeRoom(len(miss), bytes)
 	c.dict.table.slots.Prefetch(b.Hashes[:len(miss)]) // others may have changed them
 	for k, i := range miss {
 		code, added, ok := c.dict.code(stringOf(text[start[i]:end[i]]), b.Hashes[k])

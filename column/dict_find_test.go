@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 
 	"github.com/eau2db/eau2/internal/stringhash"
 )
@@ -123,26 +124,64 @@ func TestCodesStayWhileGoroutinesEnlargeTheTable(t *testing.T) {
 func TestStringsThatAreAddedWhileTheTableGrowsKeepTheirCodes(t *testing.T) {
 	const before = stringhash.CachedSlots / 2
 	for _, meanwhile := range []int{0, 10, 5 * batchRows, 9 * before} { // the last would overfill the new slots
-		d := NewDictBuilder(0)
-		for i := range before {
-			d.Code(numberedString(i))
-		}
-		old := d.view()
-		d.enlarging = len(old.slots)
-		slots := old.enlarged()
-		for i := range meanwhile {
-			d.Code(numberedString(before + i))
-		}
-		d.mu.Lock()
-		d.replaceSlots(old, slots)
-		d.mu.Unlock()
-		if len(d.table.slots) <= len(old.slots) {
-			t.Errorf("the table has not grown beside %d strings", meanwhile)
-		}
-		for i := range before + meanwhile {
-			if code, _ := d.Code(numberedString(i)); int(code) != i {
-				t.Fatalf("string %d of %d has the code %d", i, before+meanwhile, code)
+		synctest.Test(t, func(t *testing.T) {
+			d := NewDictBuilder(0)
+			for i := range before + 1 {
+				d.Code(numberedString(i))
 			}
+			old := d.view()
+			d.enlarging = true
+			var others sync.WaitGroup
+			others.Go(func() {
+				for i := range meanwhile {
+					d.Code(numberedString(before + i))
+				}
+			})
+			synctest.Wait()
+			d.mu.Lock()
+			if added := d.table.size() - before; added < min(meanwhile, 5*batchRows) || cap(d.table.text) != cap(old.text) {
+				t.Errorf("%d of %d strings were added, to a text of %d bytes", added, meanwhile, cap(d.table.text))
+			}
+			d.enlarge(old, dictSizes{old.nextSlots(), 2 * cap(old.off), 2 * cap(old.text)})
+			d.mu.Unlock()
+			others.Wait()
+			if len(d.table.slots) <= len(old.slots) {
+				t.Errorf("the table has not grown beside %d strings", meanwhile)
+			}
+			for i := range before + meanwhile {
+				if code, _ := d.Code(numberedString(i)); int(code) != i {
+					t.Fatalf("string %d of %d has the code %d", i, before+meanwhile, code)
+				}
+			}
+		})
+	}
+}
+
+func TestNoLargePartOfADictionaryGrowsUnderItsLock(t *testing.T) {
+	d, reserved := NewDictBuilder(0), 0
+	d.Ask(func(n int64) error {
+		reserved += int(n)
+		return nil
+	})
+	for i := range firstCheck - 1 {
+		s := numberedString(i)
+		d.mu.Lock()
+		d.makeRoom(1, len(s))
+		old := d.table
+		d.code(s, stringhash.Of(s))
+		now := d.table
+		d.mu.Unlock()
+		for part, sizes := range [][2]int{
+			{slotBytes * len(old.slots), slotBytes * len(now.slots)},
+			{4 * cap(old.off), 4 * cap(now.off)},
+			{cap(old.text) + textPadding, cap(now.text) + textPadding},
+		} {
+			if sizes[0] >= leastEnlarged && sizes[1] != sizes[0] {
+				t.Fatalf("string %d has made part %d grow from %d bytes", i, part, sizes[0])
+			}
+		}
+		if used := slotBytes*(len(now.slots)-firstSlots) + cap(now.text); i > 100 && reserved < used {
+			t.Fatalf("%d strings take %d bytes, but %d are reserved", i, used, reserved)
 		}
 	}
 }

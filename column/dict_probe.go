@@ -53,22 +53,17 @@ func (t *dictTable) lookUp(dst []uint32, b *stringhash.Batch, text []byte, start
 	return miss
 }
 
-// prefetch loads the offsets of the strings in some slots, and then both ends of their text. Each
-// loop is so short that many cache misses overlap.
-//
-//go:noinline
-func (t *dictTable) prefetch(found []uint64) (sum byte) {
+// prefetch prefetches the offsets of the strings in some slots, and then both ends of their text.
+func (t *dictTable) prefetch(found []uint64) {
 	if len(t.text) == 0 {
-		return 0
+		return
 	}
-	var from, to [stringhash.BatchSize]int32
-	off, text := t.off, t.text
-	for i, slot := range found {
-		code := min(int(stringhash.Number(slot)), len(off)-2)
-		from[uint8(i)], to[uint8(i)] = off[code], off[code+1]
+	off, last := t.off, t.size()-1
+	for _, slot := range found {
+		stringhash.Prefetch(unsafe.Pointer(&off[min(int(stringhash.Number(slot)), last)]), 0, 4)
 	}
-	for i := range found {
-		sum += text[min(int(from[uint8(i)]), len(text)-1)] + text[max(to[uint8(i)]-1, 0)]
+	for _, slot := range found {
+		code := min(int(stringhash.Number(slot)), last)
+		stringhash.Prefetch(unsafe.Pointer(&t.text[0]), int(off[code]), int(off[code+1])-1)
 	}
-	return sum
 }

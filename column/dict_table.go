@@ -37,6 +37,9 @@ func newDictText(n int) []byte {
 	return makeHuge[byte](textPadding+max(n, 1), leastHugeTable)[textPadding:textPadding]
 }
 
+// textCapacity returns a capacity above n that makes a power of two with the padding.
+func textCapacity(n int) int { return 1<<bits.Len(uint(n+textPadding)) - textPadding }
+
 func stringOf(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
 // size returns the number of strings.
@@ -69,7 +72,7 @@ func (t *dictTable) add(s string, hash uint64) (code uint32) {
 func (t *dictTable) addText(s string) (code uint32) {
 	code = uint32(t.size())
 	if need := len(t.text) + len(s); need >= cap(t.text) { // append would copy a large text five times
-		t.text = append(newDictText(1<<bits.Len(uint(need+textPadding))-textPadding), t.text...)
+		t.text = append(newDictText(textCapacity(need)), t.text...)
 	}
 	if n := len(t.off); n == cap(t.off) {
 		t.off = append(makeHuge[int32](2*n, leastHugeTable)[:0], t.off...)
@@ -77,6 +80,12 @@ func (t *dictTable) addText(s string) (code uint32) {
 	t.text = append(t.text, s...)
 	t.off = append(t.off, int32(len(t.text)))
 	return code
+}
+
+// fits reports whether t can take some more strings, with some bytes in all, as it is.
+func (t *dictTable) fits(strs, bytes int) bool {
+	hasSlots := 8*(t.size()+strs) <= 7*len(t.slots)
+	return hasSlots && len(t.off)+strs <= cap(t.off) && len(t.text)+bytes < cap(t.text)
 }
 
 // isCrowded reports whether the table should have more slots for some more strings.

@@ -15,5 +15,5 @@
 //		b.Hashes[i] = stringhash.Of(s)
 //	}
 //	slots.ProbeAll(&b, len(strs))
-//	// Load the strings of b.Found, then compare them, then add the others from b.At on.
+//	// Prefetch the strings of b.Found, then compare them, then add the others from b.At on.
 package stringhash

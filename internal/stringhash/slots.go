@@ -3,6 +3,7 @@ package stringhash
 import (
 	"math/bits"
 	"sync/atomic"
+	"unsafe"
 )
 
 const (
@@ -125,8 +126,7 @@ func isOther(slot, hash uint64) int {
 	return int((-((slot ^ hash) >> 32) & -uint64(uint32(slot))) >> 63)
 }
 
-// Prefetch loads the first slots for some hashes, which may lie in two cache lines. Its loop is so
-// short that many cache misses overlap.
+// Prefetch prefetches the first slots for some hashes, which may lie in two cache lines.
 func (s Slots) Prefetch(hashes []uint64) {
 	const ahead = 2
 	if len(s) <= CachedSlots {
@@ -134,7 +134,6 @@ func (s Slots) Prefetch(hashes []uint64) {
 	}
 	for _, hash := range hashes {
 		at := s.Home(hash)
-		atomic.LoadUint64(&s[at])
-		atomic.LoadUint64(&s[min(at+ahead, len(s)-1)])
+		prefetch(unsafe.Pointer(&s[0]), 8*at, 8*(at+ahead))
 	}
 }

@@ -23,7 +23,7 @@
 // as plain strings, so that they cost nothing for its other entries.
 //
 // The table (package stringhash) has no pointers, and neither have the references to its strings
-// (intern_text.go). When it grows, the goroutines of all workers move its slots (intern_grow.go).
+// (intern_text.go). When it grows, the workers that need it move its slots (intern_grow.go).
 //
 // UUIDs are interned as their 16 bytes. If the first batch of [NewComponent] has these bytes, they
 // are mostly not interned at all, but are two words of a packed key (uuid_words.go).

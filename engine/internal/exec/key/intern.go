@@ -19,6 +19,7 @@ const (
 	pageIDs         = 1 << 8 // ids that a worker takes at a time
 	probeRows       = stringhash.BatchSize
 	cachedSlots     = stringhash.CachedSlots
+	seedCodes       = 16 * probeRows // codes of the base dictionary that a worker inserts at a time
 	maxTranslations = 32
 )
 
@@ -43,31 +44,33 @@ type stringIDs struct {
 
 	textSieve, binarySieve sharedSieve // once it is complete
 
-	// growing is held for reading while a batch is looked up and inserted, and for writing while the
-	// workers move to more slots and pages.
+	// growing is held for reading while a batch is looked up and inserted: see enter. It is held for
+	// writing only to set some fields.
 	growing sync.RWMutex
+	paused  *growth // is moving the strings; may be nil
 	slots   stringhash.Slots
 	blocks  textBlocks
 	pages   []*[pageIDs]textRef // the strings with the ids from codes on
 	uuids   []*[pageIDs]UUID    // a binary table's pages where pages has nil
 	taken   atomic.Int64        // pages that workers have taken; changed under mu
 
-	workers  atomic.Int32   // the number of calls of seed
-	nextCode atomic.Int64   // the first code of latest that no worker has begun to insert
-	seeding  sync.WaitGroup // counts the codes that are not inserted yet
+	seeding sharedWork // inserts the codes of latest
 
-	mu     sync.Mutex    // guards the fields below
-	latest *column.Dict  // baseDict, or a dictionary that extends it
-	seeded bool          // latest does not change any more
-	rows   int64         // that were looked up, as far as workers have told
-	trans  []translation // the most recently used last
+	mu     sync.Mutex     // guards the fields below
+	latest *column.Dict   // baseDict, or a dictionary that extends it
+	seeded bool           // latest does not change any more
+	growth *growth        // has begun and not ended; may be nil
+	rows   int64          // that were looked up, as far as workers have told
+	trans  []*translation // the most recently used last
 }
 
 // translation has the id plus 2 for each code of a dictionary, or 0 until a row has that code.
 // Workers fill it together.
 type translation struct {
-	of  weak.Pointer[column.Dict]
-	ids []uint32
+	of   weak.Pointer[column.Dict]
+	size int
+	once sync.Once // allocates ids
+	ids  []uint32
 }
 
 func newStringIDs(baseDict *column.Dict, expected int64) *stringIDs {
@@ -121,6 +124,13 @@ func (s *stringIDs) valuesOf(dst []string, ids []uint32) {
 	}
 	for _, i := range coded[:inDict] {
 		dst[i] = s.latest.Value(ids[i])
+	}
+	if len(s.pages) > cachedSlots/pageIDs {
+		for _, i := range paged[:inPages] {
+			own := ids[i] - s.codes
+			at := int(own % pageIDs * refBytes)
+			stringhash.Prefetch(unsafe.Pointer(s.pages[own/pageIDs]), at, at)
+		}
 	}
 	var refs [probeRows]textRef
 	for _, i := range paged[:inPages] {
@@ -178,65 +188,68 @@ func (s *stringIDs) hasCodesOf(d *column.Dict) bool {
 
 // translation returns the ids of a translation of d.
 func (s *stringIDs) translation(d *column.Dict, memory *Account) ([]uint32, error) {
+	t, err := s.reserveTranslation(d, memory)
+	if err != nil {
+		return nil, err
+	}
+	t.once.Do(func() { t.ids = column.MakeHuge[uint32](t.size) })
+	return t.ids, nil
+}
+
+func (s *stringIDs) reserveTranslation(d *column.Dict, memory *Account) (*translation, error) {
+	t := &translation{of: weak.Make(d), size: d.Len()}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	t := translation{of: weak.Make(d)}
-	if i := slices.IndexFunc(s.trans, func(old translation) bool { return old.of == t.of }); i >= 0 {
+	if i := slices.IndexFunc(s.trans, func(old *translation) bool { return old.of == t.of }); i >= 0 {
 		t = s.trans[i]
 		s.trans = slices.Delete(s.trans, i, i+1)
 	} else {
 		if len(s.trans) == maxTranslations {
-			memory.Free(4 * int64(len(s.trans[0].ids)))
+			memory.Free(4 * int64(s.trans[0].size))
 			s.trans = slices.Delete(s.trans, 0, 1)
 		}
-		if err := memory.Use(4 * int64(d.Len())); err != nil {
+		if err := memory.Use(4 * int64(t.size)); err != nil {
 			return nil, err
 		}
-		t.ids = column.MakeHuge[uint32](d.Len())
 	}
 	s.trans = append(s.trans, t)
-	return t.ids, nil
+	return t, nil
 }
 
 // seed returns when the table has the strings of the base dictionary. All workers that call it
 // share the work, and the first one decides whether it is binary.
 func (s *stringIDs) seed(memory *Account, binary bool) error {
-	s.workers.Add(1)
-	if err := s.beginSeed(memory, binary); err != nil {
+	g, err := s.beginSeed(memory, binary)
+	if err != nil {
 		return err
 	}
-	for n := int(s.known()); ; {
-		hi := int(s.nextCode.Add(16 * probeRows))
-		lo := hi - 16*probeRows
-		if lo >= n {
-			s.seeding.Wait()
-			return nil
-		}
-		s.insertCodes(lo, min(hi, n))
-	}
-}
-
-func (s *stringIDs) beginSeed(memory *Account, binary bool) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.seeded {
-		return nil
-	}
-	if binary {
-		if err := s.makeBinary(memory); err != nil {
-			return err
-		}
-	}
-	if err := s.resize(2*int(s.known())+8*pageIDs, memory); err != nil {
-		return err
-	}
-	s.seeded = true
-	s.seeding.Add(int(s.known()))
+	s.grow(g)
+	s.seeding.share(s.insertCodes)
 	return nil
 }
 
-func (s *stringIDs) insertCodes(lo, hi int) {
-	defer s.seeding.Add(lo - hi)
+// beginSeed returns the growth that gives the table its first slots, unless that has ended.
+func (s *stringIDs) beginSeed(memory *Account, binary bool) (*growth, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.seeded {
+		return s.growth, nil
+	}
+	if binary {
+		if err := s.makeBinary(memory); err != nil {
+			return nil, err
+		}
+	}
+	if err := s.beginGrowth(2*int(s.known())+8*pageIDs, memory); err != nil {
+		return nil, err
+	}
+	s.seeded = true
+	s.seeding.begin((int(s.known()) + seedCodes - 1) / seedCodes)
+	return s.growth, nil
+}
+
+func (s *stringIDs) insertCodes(part int) {
+	lo, hi := part*seedCodes, min((part+1)*seedCodes, int(s.known()))
 	var buf [probeRows]uint64
 	for ; lo < hi; lo += probeRows {
 		hashes := buf[:min(probeRows, hi-lo)]

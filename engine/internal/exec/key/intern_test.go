@@ -1,10 +1,13 @@
 package key
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"golang.org/x/sync/errgroup"
@@ -25,10 +28,13 @@ func TestRehashInParallelLosesNoString(t *testing.T) {
 		all[i] = uint64(hash)<<32 | uint64(i+1)
 	}
 	from.Fill(all, math.MaxUint32)
-	to := make(stringhash.Slots, 2*len(from)+77)
-	if err := rehash(to, from, 16); err != nil {
-		t.Fatal(err)
+	s, g := &stringIDs{slots: from}, &growth{size: 2*len(from) + 77, from: from}
+	var workers sync.WaitGroup
+	for range 16 {
+		workers.Go(func() { s.grow(g) })
 	}
+	workers.Wait()
+	to := s.slots
 	for _, slot := range all {
 		copies := 0
 		for at := to.Home(stringhash.Hash(slot)); to[at] != 0; at = (at + 1) % len(to) {
@@ -39,6 +45,34 @@ func TestRehashInParallelLosesNoString(t *testing.T) {
 		if copies != 1 {
 			t.Fatalf("string %d is found %d times", uint32(slot), copies)
 		}
+	}
+}
+
+// The test is the worker that has begun a growth, but it never goes on with it.
+func TestAWorkerUsesACrowdedTableUntilItIsFullAndThenEnlargesIt(t *testing.T) {
+	s := newStringIDs(nil, 0)
+	w := &internWorker{ids: s, memory: stringEncoder().Memory}
+	add := func(lo, hi int) {
+		for i := lo; i < hi; i++ {
+			var id [1]uint32
+			if err := w.intern(id[:], []string{numberedText(i)}, []int32{0}, true); err != nil || int(id[0]) != i {
+				t.Fatalf("string %d has the id %d: %v", i, id[0], err)
+			}
+		}
+	}
+	add(0, 1)
+	n := len(s.slots)
+	if err := s.beginGrowth(4*n, w.memory); err != nil {
+		t.Fatal(err)
+	}
+	add(0, n/8*7)
+	if len(s.slots) != n {
+		t.Errorf("the worker has waited for %d slots, though %d had room", len(s.slots), n)
+	}
+	add(0, n)
+	add(0, n)
+	if len(s.slots) != 4*n {
+		t.Errorf("the table has %d slots, want %d", len(s.slots), 4*n)
 	}
 }
 
@@ -126,5 +160,43 @@ func TestFewRowsNeedNoMemoryForTheirWholeDictionaries(t *testing.T) {
 	}
 	if used := e.Memory.total.Load(); used > strs {
 		t.Errorf("%d rows take %d bytes", rows, used)
+	}
+}
+
+// emptyBudget counts the requests that it refuses.
+type emptyBudget struct{ refused int }
+
+func (b *emptyBudget) Shrink(int64) {}
+func (b *emptyBudget) Grow(int64, string) error {
+	b.refused++
+	return errors.New("no memory")
+}
+
+func TestAProbeNeedsNoMemoryForATranslation(t *testing.T) {
+	survey, build := NewSurvey([]column.Type{column.String}, []bool{false}), vector.Make(column.String, 2)
+	build.Str[0], build.Str[1] = numberedText(7), numberedText(500)
+	if err := survey.Add(stringEncoder(), vector.NewBatch(2, []*vector.Vec{build})); err != nil {
+		t.Fatal(err)
+	}
+	strs, probe := make([]string, 1000), &vector.Vec{}
+	for i := range strs {
+		strs[i] = numberedText(i)
+	}
+	probe.SetDict(column.NewDict(strs), len(strs))
+	for i := range probe.Code {
+		probe.Code[i] = uint32(i)
+	}
+	layout, e, budget := DenseLayout(survey.Components()), stringEncoder(), &emptyBudget{}
+	e.Memory.budget = budget
+	for range 2 {
+		if err := e.Encode(layout, vector.NewBatch(len(strs), []*vector.Vec{probe})); err != nil {
+			t.Fatal(err)
+		}
+		if matches := NotNull(nil, e.OutOfRange); !slices.Equal(matches, []int32{7, 500}) {
+			t.Errorf("the rows %v match", matches)
+		}
+	}
+	if budget.refused != 1 {
+		t.Errorf("the budget was asked %d times", budget.refused)
 	}
 }

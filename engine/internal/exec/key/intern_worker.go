@@ -55,7 +55,6 @@ type internWorker struct {
 	missing    []int32
 	unsifted   []int32
 	strs       []string
-	touched    byte // keeps the compiler from dropping the loads that prefetch strings
 }
 
 // numbers returns the id of each value, or nil if these are the codes of v. Rows that are NULL have
@@ -204,7 +203,7 @@ func (w *internWorker) seed(binary bool) error {
 // internAsIs is intern for strings in the form of the table, other than the bytes of UUIDs.
 func (w *internWorker) internAsIs(ids []uint32, strs []string, rows []int32, copyStrings bool) error {
 	s := w.ids
-	s.growing.RLock()
+	s.enter()
 	defer s.growing.RUnlock()
 	var b stringhash.Batch
 	var rowBuf [probeRows]int32
@@ -212,7 +211,7 @@ func (w *internWorker) internAsIs(ids []uint32, strs []string, rows []int32, cop
 		n := copy(rowBuf[:], rows)
 		part := rowBuf[:n]
 		rows, w.rows = rows[n:], w.rows+n
-		w.prefetchScattered(strs, part)
+		prefetchScattered(strs, part)
 		for k, i := range part {
 			b.Hashes[k] = stringhash.Of(strs[i])
 		}
@@ -238,19 +237,15 @@ func (s *stringIDs) resumeAt(b *stringhash.Batch, k, slots int) int {
 	return b.At[k]
 }
 
-// prefetchScattered loads the strings of rows if they do not lie together, as after a join.
-func (w *internWorker) prefetchScattered(strs []string, rows []int32) {
+// prefetchScattered prefetches the strings of rows if they do not lie together, as after a join.
+func prefetchScattered(strs []string, rows []int32) {
 	at := func(k int) uintptr { return uintptr(unsafe.Pointer(unsafe.StringData(strs[rows[k]]))) }
 	if at(len(rows)-1)-at(0) <= probeRows<<9 {
 		return
 	}
-	var sum byte
 	for _, i := range rows {
-		if str := strs[i]; str != "" {
-			sum += str[0] + str[len(str)-1]
-		}
+		stringhash.PrefetchString(strs[i])
 	}
-	w.touched = sum
 }
 
 // find sets the ids of the rows whose strings are the first with their hashes in the table. It
@@ -277,13 +272,9 @@ func (w *internWorker) find(ids []uint32, strs []string, rows []int32, b *string
 	var known [probeRows]string
 	s.valuesOf(known[:n], found[:n])
 	if len(s.slots) > cachedSlots {
-		var sum byte
 		for _, str := range known[:n] {
-			if str != "" {
-				sum += str[0] + str[len(str)-1]
-			}
+			stringhash.PrefetchString(str)
 		}
-		w.touched = sum
 	}
 	for j, k := range hits[:n] {
 		if known[j] != strs[rows[k]] {
@@ -354,7 +345,7 @@ func (w *internWorker) markFull() bool {
 		return false
 	}
 	w.ids.growing.RUnlock()
-	defer w.ids.growing.RLock()
+	defer w.ids.enter()
 	w.ids.growing.Lock()
 	defer w.ids.growing.Unlock()
 	if !w.ids.full.Swap(true) {

@@ -116,7 +116,7 @@ func (w *internWorker) numberUUIDs(uuids []UUID, null []bool) ([]uint32, error) 
 func (w *internWorker) internAsBinary(ids []uint32, texts []string, rows []int32) error {
 	w.parsed, w.uuidRows, w.otherRows = Resize(w.parsed, len(texts)), w.uuidRows[:0], w.otherRows[:0]
 	for part := range slices.Chunk(rows, probeRows) {
-		w.prefetchScattered(texts, part)
+		prefetchScattered(texts, part)
 		for _, i := range part {
 			if kernel.ParseUUID(&w.parsed[i], texts[i]) {
 				w.uuidRows = append(w.uuidRows, i)
@@ -134,7 +134,7 @@ func (w *internWorker) internAsBinary(ids []uint32, texts []string, rows []int32
 // internUUIDs is intern for UUIDs and a binary table.
 func (w *internWorker) internUUIDs(ids []uint32, uuids []UUID, rows []int32) error {
 	s := w.ids
-	s.growing.RLock()
+	s.enter()
 	defer s.growing.RUnlock()
 	var b stringhash.Batch
 	var rowBuf [probeRows]int32
