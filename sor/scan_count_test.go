@@ -17,13 +17,15 @@ func mostlyRegular(r *rand.Rand, format Format, rows int) string {
 	texts := []string{"word", "next", `"a,b"`, "", `"5"" wide"`}
 	odd := []string{
 		"", " ", header, "a", "a,1", "a,1,2,", "a,1,2,3", "\"a\nb\",1,2", "\"a,1,2\nb\",1,2", `5" wide,1,2`, "a,b,c",
+		"\"a\rb\",1,2", "a\rb,1,2", "é,1,2", `"a"b,1,2`,
 	}
 	if format == SoR {
 		header, pattern = "<a><2><2.5>", "<%s><%d><%.2f>"
 		texts = []string{"word", "next", `"<a> 1e999"`, ""}
 		odd = []string{
 			"", " ", "<a>", "<a><1><2> ", "<a> <1><2>", "<a b><1><2>", "<a><1><2", "<a><1><1e999>", "<a><1><1.E999>",
-			"<a><b><c>", "<a><1><" + strings.Repeat("9", 310) + ">", "<a><1><2>x",
+			"<a><b><c>", "<a><1><" + strings.Repeat("9", 310) + ">", "<a><1><2>x", "x<a><1><2>",
+			"<\"a\rb\"><1><2>", "<é><1><2>", `<a"b><1><2>`, `<"a"b"><1><2>`, "<a<b><1><2>",
 		}
 	}
 	odd = append(odd, fmt.Sprintf(pattern, strings.Repeat("long", 200), 1, 2.0))

@@ -65,9 +65,12 @@ func (s *sample) block(b *block, source blocks, o *Options, limit int64) (more b
 			last = true
 			continue
 		}
-		fields, err := s.fields[:0], errTooLong(o.MaxRow)
+		var err error
+		fields := s.fields[:0]
 		if n <= o.MaxRow {
 			fields, err = s.format.split(text[:n], fields)
+		} else {
+			err = errTooLong(o.MaxRow)
 		}
 		if err != nil || len(fields) > 0 {
 			s.fields = fields
@@ -116,17 +119,7 @@ func isHeader(line, header []byte) bool {
 
 // widen makes the types wide enough for a row, unless the row is malformed.
 func (s *sample) widen(line []byte) error {
-	var err error
-	for i, f := range s.fields {
-		if f.quoted || f.missing() || i < len(s.text) && s.text[i] {
-			continue
-		}
-		if v := s.format.parse(line[f.start:f.end], false); v.Type == column.Float && math.IsInf(v.Float, 0) {
-			s.huge = mark(s.huge, i)
-			err = errTooLarge(line[f.start:f.end])
-		}
-	}
-	if err != nil {
+	if err := s.checkRange(line); err != nil {
 		return err
 	}
 	if s.collectsEvidence && s.rows <= DefaultSample {
@@ -141,6 +134,23 @@ func (s *sample) widen(line []byte) error {
 		}
 	}
 	return nil
+}
+
+// checkRange returns an error if a row has a number beyond FLOAT, and notes its columns.
+func (s *sample) checkRange(line []byte) (err error) {
+	if _, isCSV := s.format.(csvText); isCSV { // it takes such a number for text
+		return nil
+	}
+	for i, f := range s.fields {
+		if f.quoted || f.missing() || i < len(s.text) && s.text[i] {
+			continue
+		}
+		if v := s.format.parse(line[f.start:f.end], false); v.Type == column.Float && math.IsInf(v.Float, 0) {
+			s.huge = mark(s.huge, i)
+			err = errTooLarge(line[f.start:f.end])
+		}
+	}
+	return err
 }
 
 // wider returns the type of column i, which is t so far, with a further value.

@@ -95,15 +95,13 @@ func utf8Blocks(variant int, n int, src *byte, tables *byte) (failed uint64)
 func sorBlocks(variant int, n int, dst *byte, src *byte, room int, first uint64) (length int, slots int, lines int, bad uint64, special uint64)
 
 //go:noescape
-func csvBlocks(variant int, n int, dst *byte, src *byte, room int, first uint64, delimiter uint64) (length int,
-	slots int, lines int, bad uint64, special uint64)
+func csvBlocks(variant int, n int, dst *byte, src *byte, room int, first uint64, delimiter uint64) (length int, slots int, lines int, bad uint64, special uint64)
 
 //go:noescape
-func countSoRBlocks(variant int, n int, src *byte, phases *byte) (length int, lines int)
+func countSoRBlocks(variant int, n int, src *byte, phases *byte, pairs *byte) (length int, lines int)
 
 //go:noescape
-func countCSVBlocks(variant int, n int, src *byte, phases *byte, delimiter uint64, first uint64, last uint64,
-	distance int) (length int, lines int)
+func countCSVBlocks(variant int, n int, src *byte, phases *byte, pairs *byte, delimiter uint64, first uint64, last uint64, distance int) (length int, lines int)
 
 //go:noescape
 func numbersBlocks(variant int, n int, dst *byte, m *byte, text *byte, bounds *byte, stride int)

@@ -6963,9 +6963,9 @@ variant32_end:
 	VZEROUPPER
 	RET
 
-// func countSoRBlocks(variant int, n int, src *byte, phases *byte) (length int, lines int)
-// Requires: AVX, AVX2, AVX512BW, AVX512F, BMI, BMI2, PCLMULQDQ, POPCNT
-TEXT ·countSoRBlocks(SB), NOSPLIT, $0-48
+// func countSoRBlocks(variant int, n int, src *byte, phases *byte, pairs *byte) (length int, lines int)
+// Requires: AVX, AVX2, AVX512BW, AVX512F, AVX512VBMI, BMI, BMI2, PCLMULQDQ, POPCNT
+TEXT ·countSoRBlocks(SB), NOSPLIT, $0-56
 	MOVQ variant+0(FP), AX
 	CMPQ AX, $0x00000000
 	JEQ  variant0
@@ -6977,7 +6977,7 @@ variant0:
 	XORQ         AX, AX
 	MOVQ         src+16(FP), CX
 	MOVQ         $0x0000000000000000, DX
-	MOVQ         DX, lines+40(FP)
+	MOVQ         DX, lines+48(FP)
 	MOVQ         $0x0000000000000020, BX
 	VMOVQ        BX, X0
 	VPBROADCASTB X0, Y1
@@ -7125,13 +7125,13 @@ variant0_loop:
 	MOVQ       8(R11)(R8*8), R8
 	LEAQ       (R8)(R12*2), R8
 	POPCNTQ    R9, R9
-	ADDQ       R9, lines+40(FP)
+	ADDQ       R9, lines+48(FP)
 	ADDQ       $0x40, AX
 	CMPQ       AX, n+8(FP)
 	JLT        variant0_loop
 
 variant0_end:
-	MOVQ AX, length+32(FP)
+	MOVQ AX, length+40(FP)
 	VZEROUPPER
 	RET
 
@@ -7139,122 +7139,81 @@ variant32:
 	XORQ         AX, AX
 	MOVQ         src+16(FP), CX
 	MOVQ         $0x0000000000000000, DX
-	MOVQ         DX, lines+40(FP)
-	MOVQ         $0x0000000000000020, BX
-	VMOVQ        BX, X0
-	VPBROADCASTB X0, Z1
-	MOVQ         $0x0000000000000065, BX
-	VMOVQ        BX, X0
-	VPBROADCASTB X0, Z2
+	MOVQ         DX, lines+48(FP)
 	MOVQ         $0x0000000000000039, BX
 	VMOVQ        BX, X0
-	VPBROADCASTB X0, Z3
-	MOVQ         $0x0000000000000022, BX
-	VMOVQ        BX, X0
-	VPBROADCASTB X0, Z4
-	MOVQ         $0x000000000000000a, BX
-	VMOVQ        BX, X0
-	VPBROADCASTB X0, Z5
-	MOVQ         $0x000000000000000d, BX
-	VMOVQ        BX, X0
-	VPBROADCASTB X0, Z6
-	MOVQ         $0x000000000000003c, BX
-	VMOVQ        BX, X0
-	VPBROADCASTB X0, Z7
+	VPBROADCASTB X0, Z1
 	MOVQ         $0x000000000000003e, BX
 	VMOVQ        BX, X0
-	VPBROADCASTB X0, Z8
+	VPBROADCASTB X0, Z2
+	MOVQ         $0x0000000000000022, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Z3
+	MOVQ         $0x000000000000000a, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Z4
+	MOVQ         $0x000000000000007f, BX
+	VMOVQ        BX, X0
+	VPBROADCASTB X0, Z5
+	MOVQ         pairs+32(FP), BX
+	VMOVUPS      (BX), Z6
+	VMOVUPS      64(BX), Z7
+	VMOVUPS      128(BX), Z8
+	VMOVUPS      192(BX), Z9
 	MOVQ         $0x0000000000000000, BX
-	MOVQ         $0x0000000000000000, SI
-	MOVQ         $0x0000000000000001, DI
-	MOVQ         $0x0000000000000000, R8
 
 variant32_loop:
 	VMOVUPS    1(CX)(AX*1), Z0
-	VPORQ      Z1, Z0, Z9
-	VPCMPEQB   Z2, Z9, K1
-	KMOVQ      K1, R9
-	VPCMPEQB   Z5, Z0, K1
-	KMOVQ      K1, R10
-	VMOVUPS    (CX)(AX*1), Z9
-	VPMINUB    Z3, Z9, Z0
-	VPCMPEQB   Z0, Z9, K1
-	KMOVQ      K1, R11
-	CMPQ       R11, $-1
+	VMOVUPS    (CX)(AX*1), Z10
+	VPMINUB    Z5, Z10, Z11
+	VPERMI2B   Z7, Z6, Z11
+	VPMINUB    Z5, Z0, Z0
+	VPERMI2B   Z9, Z8, Z0
+	VPTESTMB   Z11, Z0, K2
+	VPCMPEQB   Z4, Z10, K1
+	VPCMPUB    $0x06, Z1, Z10, K3
+	KORTESTQ   K3, K3
 	JEQ        variant32_end
-	ANDQ       R11, R9
-	VPMINUB    Z1, Z9, Z0
-	VPCMPEQB   Z0, Z9, K1
-	KMOVQ      K1, R11
-	ORQ        R11, R9
-	VPCMPEQB   Z6, Z9, K1
-	KMOVQ      K1, R11
-	ANDNQ      R11, R10, R10
-	VPCMPEQB   Z5, Z9, K1
-	KMOVQ      K1, R12
-	ORQ        R12, R11
-	ANDNQ      R9, R11, R9
-	VPCMPEQB   Z4, Z9, K1
-	KMOVQ      K1, R12
-	VMOVQ      R12, X0
+	KMOVQ      K1, SI
+	KMOVQ      K2, DI
+	VPCMPEQB   Z3, Z10, K1
+	KMOVQ      K1, R8
+	VMOVQ      R8, X0
 	VPCLMULQDQ $0x00, pattern1<>+0(SB), X0, X0
-	VMOVQ      X0, R13
-	XORQ       DX, R13
-	MOVQ       R13, DX
+	VMOVQ      X0, R8
+	XORQ       DX, R8
+	MOVQ       R8, DX
 	SARQ       $0x3f, DX
-	ANDNQ      R9, R13, R9
-	ORQ        R9, R10
-	VPCMPEQB   Z7, Z9, K1
-	KMOVQ      K1, R9
-	ANDNQ      R9, R13, R9
-	LEAQ       (BX)(R9*2), R14
-	MOVQ       R9, BX
-	SHRQ       $0x3f, BX
-	ANDNQ      R12, R14, R14
-	ANDQ       R13, R14
-	ORQ        R14, R10
-	ORQ        R11, R9
-	ANDNQ      R12, R13, R12
-	LEAQ       (SI)(R12*2), R14
-	MOVQ       R12, SI
-	SHRQ       $0x3f, SI
-	VPCMPEQB   Z8, Z9, K1
-	KMOVQ      K1, R12
-	ANDNQ      R12, R13, R12
-	ANDNQ      R14, R12, R13
-	ORQ        R13, R10
-	ORQ        R12, R11
-	LEAQ       (DI)(R11*2), R13
-	MOVQ       R11, DI
-	SHRQ       $0x3f, DI
-	XORQ       R13, R9
-	ORQ        R9, R10
-	VPCMPEQB   Z5, Z9, K1
-	KMOVQ      K1, R9
-	ORQ        R9, R12
-	MOVQ       phases+24(FP), R11
-	PEXTQ      R12, R9, R13
-	POPCNTQ    R12, R12
-	BZHIQ      R12, (R11)(R8*8), R14
-	XORQ       R13, R14
-	ORQ        R14, R10
+	TESTQ      R8, SI
 	JNE        variant32_end
-	MOVQ       8(R11)(R8*8), R8
-	LEAQ       (R8)(R12*2), R8
+	VPCMPEQB   Z2, Z10, K1
+	KMOVQ      K1, R9
+	ANDNQ      R9, R8, R9
+	ORQ        SI, R9
+	ANDNQ      DI, R8, DI
+	MOVQ       phases+24(FP), R8
+	PEXTQ      R9, SI, R10
 	POPCNTQ    R9, R9
-	ADDQ       R9, lines+40(FP)
+	BZHIQ      R9, (R8)(BX*8), R11
+	XORQ       R10, R11
+	ORQ        R11, DI
+	JNE        variant32_end
+	MOVQ       8(R8)(BX*8), BX
+	LEAQ       (BX)(R9*2), BX
+	POPCNTQ    SI, SI
+	ADDQ       SI, lines+48(FP)
 	ADDQ       $0x40, AX
 	CMPQ       AX, n+8(FP)
 	JLT        variant32_loop
 
 variant32_end:
-	MOVQ AX, length+32(FP)
+	MOVQ AX, length+40(FP)
 	VZEROUPPER
 	RET
 
-// func countCSVBlocks(variant int, n int, src *byte, phases *byte, delimiter uint64, first uint64, last uint64, distance int) (length int, lines int)
-// Requires: AVX, AVX2, AVX512BW, AVX512F, BMI, BMI2, PCLMULQDQ, POPCNT
-TEXT ·countCSVBlocks(SB), NOSPLIT, $0-80
+// func countCSVBlocks(variant int, n int, src *byte, phases *byte, pairs *byte, delimiter uint64, first uint64, last uint64, distance int) (length int, lines int)
+// Requires: AVX, AVX2, AVX512BW, AVX512F, AVX512VBMI, BMI, BMI2, PCLMULQDQ, POPCNT
+TEXT ·countCSVBlocks(SB), NOSPLIT, $0-88
 	MOVQ variant+0(FP), AX
 	CMPQ AX, $0x00000000
 	JEQ  variant0
@@ -7266,8 +7225,8 @@ variant0:
 	XORQ         AX, AX
 	MOVQ         src+16(FP), CX
 	MOVQ         $0x0000000000000000, DX
-	MOVQ         DX, lines+72(FP)
-	MOVQ         delimiter+32(FP), BX
+	MOVQ         DX, lines+80(FP)
+	MOVQ         delimiter+40(FP), BX
 	VMOVQ        BX, X0
 	VPBROADCASTB X0, Y1
 	MOVQ         $0x0000000000000022, BX
@@ -7279,13 +7238,13 @@ variant0:
 	MOVQ         $0x000000000000000d, BX
 	VMOVQ        BX, X0
 	VPBROADCASTB X0, Y4
-	MOVQ         first+40(FP), BX
+	MOVQ         first+48(FP), BX
 	VMOVQ        BX, X0
 	VPBROADCASTB X0, Y5
-	MOVQ         last+48(FP), BX
+	MOVQ         last+56(FP), BX
 	VMOVQ        BX, X0
 	VPBROADCASTB X0, Y6
-	MOVQ         distance+56(FP), BX
+	MOVQ         distance+64(FP), BX
 	ADDQ         CX, BX
 	MOVQ         $0x0000000000000000, SI
 	MOVQ         $0x0000000000000001, DI
@@ -7385,13 +7344,13 @@ variant0_loop:
 	MOVQ       8(R10)(R8*8), R8
 	LEAQ       (R8)(R13*2), R8
 	POPCNTQ    R11, R11
-	ADDQ       R11, lines+72(FP)
+	ADDQ       R11, lines+80(FP)
 	ADDQ       $0x40, AX
 	CMPQ       AX, n+8(FP)
 	JLT        variant0_loop
 
 variant0_end:
-	MOVQ AX, length+64(FP)
+	MOVQ AX, length+72(FP)
 	VZEROUPPER
 	RET
 
@@ -7399,97 +7358,80 @@ variant32:
 	XORQ         AX, AX
 	MOVQ         src+16(FP), CX
 	MOVQ         $0x0000000000000000, DX
-	MOVQ         DX, lines+72(FP)
-	MOVQ         delimiter+32(FP), BX
-	VMOVQ        BX, X0
+	MOVQ         DX, lines+80(FP)
+	MOVQ         distance+64(FP), BX
+	MOVQ         first+48(FP), SI
+	VMOVQ        SI, X0
 	VPBROADCASTB X0, Z1
-	MOVQ         $0x0000000000000022, BX
-	VMOVQ        BX, X0
+	MOVQ         last+56(FP), SI
+	VMOVQ        SI, X0
 	VPBROADCASTB X0, Z2
-	MOVQ         $0x000000000000000a, BX
-	VMOVQ        BX, X0
-	VPBROADCASTB X0, Z3
-	MOVQ         $0x000000000000000d, BX
-	VMOVQ        BX, X0
-	VPBROADCASTB X0, Z4
-	MOVQ         first+40(FP), BX
-	VMOVQ        BX, X0
-	VPBROADCASTB X0, Z5
-	MOVQ         last+48(FP), BX
-	VMOVQ        BX, X0
-	VPBROADCASTB X0, Z6
-	MOVQ         distance+56(FP), BX
 	ADDQ         CX, BX
+	MOVQ         delimiter+40(FP), SI
+	VMOVQ        SI, X0
+	VPBROADCASTB X0, Z3
+	MOVQ         $0x0000000000000022, SI
+	VMOVQ        SI, X0
+	VPBROADCASTB X0, Z4
+	MOVQ         $0x000000000000000a, SI
+	VMOVQ        SI, X0
+	VPBROADCASTB X0, Z5
+	MOVQ         $0x000000000000007f, SI
+	VMOVQ        SI, X0
+	VPBROADCASTB X0, Z6
+	MOVQ         pairs+32(FP), SI
+	VMOVUPS      (SI), Z7
+	VMOVUPS      64(SI), Z8
+	VMOVUPS      128(SI), Z9
+	VMOVUPS      192(SI), Z10
 	MOVQ         $0x0000000000000000, SI
-	MOVQ         $0x0000000000000001, DI
-	MOVQ         $0x0000000000000000, R8
 
 variant32_loop:
-	VMOVUPS    1(BX)(AX*1), Z0
-	VPCMPEQB   Z6, Z0, K1
-	KMOVQ      K1, R9
 	VMOVUPS    1(CX)(AX*1), Z0
-	VPCMPEQB   Z5, Z0, K1
-	KMOVQ      K1, R10
-	ANDQ       R10, R9
-	VPCMPEQB   Z3, Z0, K1
-	KMOVQ      K1, R10
-	VMOVUPS    (CX)(AX*1), Z7
-	VPCMPEQB   Z3, Z7, K1
-	KMOVQ      K1, R11
-	ANDQ       R11, R9
-	VPCMPEQB   Z4, Z7, K1
-	KMOVQ      K1, R12
-	ANDNQ      R12, R10, R10
-	ORQ        R10, R9
-	VPCMPEQB   Z2, Z7, K1
-	KMOVQ      K1, R10
-	VMOVQ      R10, X0
+	VMOVUPS    (CX)(AX*1), Z11
+	VPMINUB    Z6, Z11, Z12
+	VPERMI2B   Z8, Z7, Z12
+	VPMINUB    Z6, Z0, Z13
+	VPERMI2B   Z10, Z9, Z13
+	VPTESTMB   Z12, Z13, K2
+	VPCMPEQB   Z5, Z11, K1
+	VPCMPEQB   Z1, Z0, K1, K3
+	VPCMPEQB   1(BX)(AX*1), Z2, K3, K3
+	KORQ       K3, K2, K2
+	KMOVQ      K1, DI
+	KMOVQ      K2, R8
+	VPCMPEQB   Z4, Z11, K1
+	KMOVQ      K1, R9
+	VMOVQ      R9, X0
 	VPCLMULQDQ $0x00, pattern1<>+0(SB), X0, X0
-	VMOVQ      X0, R12
-	XORQ       DX, R12
-	MOVQ       R12, DX
+	VMOVQ      X0, R9
+	XORQ       DX, R9
+	MOVQ       R9, DX
 	SARQ       $0x3f, DX
-	TESTQ      R12, R11
+	TESTQ      R9, DI
 	JNE        variant32_end
-	VPCMPEQB   Z1, Z7, K1
-	KMOVQ      K1, R13
-	ANDNQ      R13, R12, R13
-	ORQ        R11, R13
-	ANDQ       R10, R12
-	XORQ       R12, R10
-	LEAQ       (SI)(R10*2), R14
-	MOVQ       R10, SI
-	SHRQ       $0x3f, SI
-	ORQ        R12, R10
-	ORQ        R13, R10
-	ANDNQ      R14, R10, R14
-	LEAQ       (DI)(R10*2), R15
-	MOVQ       R10, DI
-	SHRQ       $0x3f, DI
-	ANDNQ      R12, R15, R10
-	ORQ        R10, R9
-	VPCMPEQB   Z4, Z7, K1
+	VPCMPEQB   Z3, Z11, K1
 	KMOVQ      K1, R10
-	ANDNQ      R14, R10, R10
-	ORQ        R10, R9
-	MOVQ       phases+24(FP), R10
-	PEXTQ      R13, R11, R12
-	POPCNTQ    R13, R13
-	BZHIQ      R13, (R10)(R8*8), R14
-	XORQ       R12, R14
-	ORQ        R14, R9
+	ANDNQ      R10, R9, R10
+	ORQ        DI, R10
+	ANDNQ      R8, R9, R8
+	MOVQ       phases+24(FP), R9
+	PEXTQ      R10, DI, R11
+	POPCNTQ    R10, R10
+	BZHIQ      R10, (R9)(SI*8), R12
+	XORQ       R11, R12
+	ORQ        R12, R8
 	JNE        variant32_end
-	MOVQ       8(R10)(R8*8), R8
-	LEAQ       (R8)(R13*2), R8
-	POPCNTQ    R11, R11
-	ADDQ       R11, lines+72(FP)
+	MOVQ       8(R9)(SI*8), SI
+	LEAQ       (SI)(R10*2), SI
+	POPCNTQ    DI, DI
+	ADDQ       DI, lines+80(FP)
 	ADDQ       $0x40, AX
 	CMPQ       AX, n+8(FP)
 	JLT        variant32_loop
 
 variant32_end:
-	MOVQ AX, length+64(FP)
+	MOVQ AX, length+72(FP)
 	VZEROUPPER
 	RET
 

@@ -123,11 +123,11 @@ func expandBlocks(variant int, n int, dst *byte, src *byte, spread *byte, flip u
 
 func prefixSumsBlocks(variant int, n int, dst *byte) { panic(noAssembly) }
 
-func countSoRBlocks(variant int, n int, src *byte, phases *byte) (length int, lines int) {
+func countSoRBlocks(variant int, n int, src *byte, phases *byte, pairs *byte) (length int, lines int) {
 	panic(noAssembly)
 }
 
-func countCSVBlocks(variant int, n int, src *byte, phases *byte, delimiter uint64, first uint64, last uint64,
-	distance int) (length int, lines int) {
+func countCSVBlocks(variant int, n int, src *byte, phases *byte, pairs *byte, delimiter uint64, first uint64,
+	last uint64, distance int) (length int, lines int) {
 	panic(noAssembly)
 }

@@ -83,3 +83,38 @@ func TestCounterStopsWithinTheBlockOfAnOddLine(t *testing.T) {
 		}
 	})
 }
+
+// Each text has one fault of two bytes, at each place of a row and of a block.
+func TestCounterTakesNoFaultThatAMarkerFinds(t *testing.T) {
+	const faults = "<>\",;^ \t\r\n1.eEx\x00\x7f\xa2\xbe"
+	exponent := regexp.MustCompile(`<[0-9.]*[0-9.][eE]`)
+	m, counted := Marker{Slots: make([]uint64, 100+MarkSlack)}, 0
+	check := func(row string, marks int, count func([]byte) (int, int), mark func([]byte) Marked) {
+		for i := range len(row) * len(faults) * len(faults) {
+			at, pair := i%len(row), i/len(row)
+			text := []byte(strings.Repeat(row, 200/len(row)))
+			at += pair % 7 * len(row)
+			text[at], text[at+1] = faults[pair/len(faults)], faults[pair%len(faults)]
+			length, lines := count(text)
+			for line := range bytes.Lines(text[:length]) {
+				found := mark(slices.Grow(slices.Clip(line), 64))
+				if found.Bytes != len(line) || found.Slots != marks || row[0] == '<' && exponent.Match(line) {
+					t.Fatalf("%q counts as a line of %d marks: %+v", line, marks, found)
+				}
+			}
+			counted += lines
+		}
+	}
+	withCounters(t, func() {
+		check("<12.5><\"a b\"><>\n", 4, NewCounter(4).SoR, m.SoR)
+		c := NewCounter(3)
+		for _, delimiter := range []byte(",;\t ^\x7f\xbe") {
+			row := strings.ReplaceAll("12.5|\"a\"\"b\"|x\r\n", "|", string([]byte{delimiter}))
+			check(row, 3, func(text []byte) (int, int) { return c.CSV(text, delimiter, nil) },
+				func(text []byte) Marked { return m.CSV(text, delimiter) })
+		}
+	})
+	if counted < 100_000 {
+		t.Errorf("only %d lines were counted", counted)
+	}
+}

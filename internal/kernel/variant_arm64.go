@@ -20,11 +20,11 @@ func snappyBlocks(n int, first *byte, dst *byte, dstEnd *byte, src *byte, tables
 	panic(noNEON)
 }
 
-func countSoRBlocks(variant int, n int, src *byte, phases *byte) (length int, lines int) {
+func countSoRBlocks(variant int, n int, src *byte, phases *byte, pairs *byte) (length int, lines int) {
 	panic(noNEON)
 }
 
-func countCSVBlocks(variant int, n int, src *byte, phases *byte, delimiter uint64, first uint64, last uint64,
-	distance int) (length int, lines int) {
+func countCSVBlocks(variant int, n int, src *byte, phases *byte, pairs *byte, delimiter uint64, first uint64,
+	last uint64, distance int) (length int, lines int) {
 	panic(noNEON)
 }

@@ -5,11 +5,17 @@ import (
 	. "github.com/mmcloughlin/avo/operand"
 )
 
-// The loops are those of Counter. Each stops before the first block that is irregular.
+// The loops are those of Counter. Each stops before the first block that is irregular. With wide
+// registers, they look up the pairs of bytes in the tables of the Counter. AVX2 has no instruction
+// for that.
 func counts() {
-	const arguments, results = "src, phases *byte", ") (length, lines int)"
-	function("countSoR", arguments+results, only, 1, countSoR)
-	function("countCSV", arguments+", delimiter, first, last uint64, distance int"+results, only, 1, countCSV)
+	const arguments, results = "src, phases, pairs *byte", ") (length, lines int)"
+	function("countSoR", arguments+results, only, 1, func(v *variant) {
+		either(v, countNarrowSoR, countWideSoR)(v)
+	})
+	function("countCSV", arguments+", delimiter, first, last uint64, distance int"+results, only, 1, func(v *variant) {
+		either(v, countNarrowCSV, countWideCSV)(v)
+	})
 }
 
 // count repeats body, which returns the marks, the line breaks and the irregular bytes of a block.
@@ -37,7 +43,65 @@ func (k *marker) count(body func() (marks, line, bad word)) {
 	Store(k.i, Return("length"))
 }
 
-func countSoR(v *variant) {
+// countByPairs is count for wide registers. A separator outside of quotes is a mark. check gets a
+// block, the same a byte further, and its line breaks, and may add to the irregular bytes.
+func (k *marker) countByPairs(separators vec, check func(x, next vec, line, bad Op)) {
+	quotes, lines, greatest := k.constant(1, '"'), k.constant(1, '\n'), k.constant(1, 127)
+	pairs := argument("pairs")
+	var tables [4]vec
+	for i := range tables {
+		tables[i] = k.load(Mem{Base: pairs, Disp: 64 * i})
+	}
+	lookUp := func(table []vec, x vec) vec {
+		x = k.do(VPMINUB, greatest, x)
+		VPERMI2B(table[1], table[0], x)
+		return x
+	}
+	k.count(func() (marks, line, bad word) {
+		k.loadBlock(k.src, 1)
+		next := k.block[0]
+		k.loadBlock(k.src, 0)
+		x, isLine, isBad := k.block[0], K(), K()
+		VPTESTMB(lookUp(tables[:2], x), lookUp(tables[2:], next), isBad)
+		VPCMPEQB(lines, x, isLine)
+		check(x, next, isLine, isBad)
+		line, bad = GP64(), GP64()
+		KMOVQ(isLine, line)
+		KMOVQ(isBad, bad)
+
+		in := k.inQuotes(k.bitsOf(quotes))
+		TESTQ(in, line)
+		JNE(LabelRef(k.name + "_end"))
+		marks = without(k.bitsOf(separators), in)
+		ORQ(line, marks)
+		return marks, line, without(bad, in)
+	})
+}
+
+func countWideSoR(v *variant) {
+	k, nine := v.newReader(), v.constant(1, '9')
+	k.countByPairs(v.constant(1, '>'), func(x, _ vec, _, _ Op) {
+		const above = 6
+		noDigit := K()
+		VPCMPUB(U8(above), nine, x, noDigit)
+		KORTESTQ(noDigit, noDigit)
+		JEQ(LabelRef(k.name + "_end"))
+	})
+}
+
+func countWideCSV(v *variant) {
+	k, ahead := v.newReader(), argument("distance")
+	first, last := v.all(1, argument("first")), v.all(1, argument("last"))
+	ADDQ(k.src, ahead)
+	k.countByPairs(v.all(1, argument("delimiter")), func(_, next vec, line, bad Op) {
+		begins, isHeader := K(), K()
+		VPCMPEQB(first, next, line, begins)
+		VPCMPEQB(Mem{Base: ahead, Index: k.i, Scale: 1, Disp: 1}, last, begins, isHeader)
+		KORQ(isHeader, bad, bad)
+	})
+}
+
+func countNarrowSoR(v *variant) {
 	k, space, e, nine := v.newReader(), v.constant(1, ' '), v.constant(1, 'e'), v.constant(1, '9')
 	quotes, lines, returns := v.constant(1, '"'), v.constant(1, '\n'), v.constant(1, '\r')
 	opening, closers := v.constant(1, '<'), v.constant(1, '>')
@@ -78,7 +142,7 @@ func countSoR(v *variant) {
 	})
 }
 
-func countCSV(v *variant) {
+func countNarrowCSV(v *variant) {
 	k, delimiters := v.newReader(), v.all(1, argument("delimiter"))
 	quotes, lines, returns := v.constant(1, '"'), v.constant(1, '\n'), v.constant(1, '\r')
 	first, last, ahead := v.all(1, argument("first")), v.all(1, argument("last")), argument("distance")
