@@ -14,6 +14,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/files/fileformat"
+	"github.com/eau2db/eau2/internal/system/spare"
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
@@ -91,14 +92,14 @@ const (
 	keptBytes = 4 << 20 // the largest buffer that is reused
 )
 
-var partBuffers = sync.Pool{New: func() any { return new([]byte) }}
+var partBuffers spare.List[[]byte]
 
 func (t *text) part(formatting *sync.WaitGroup, team *task.Team, b *vector.Batch, bytes int64) *textPart {
 	p := &textPart{rows: b.Len(), bytes: bytes, done: make(chan struct{})}
 	task.Go(formatting, func() error {
 		team.Run(func() {
 			p.columns = t.columnsOf(b)
-			p.b = partBuffers.Get().(*[]byte)
+			p.b = partBuffers.Get()
 			*p.b, p.made = appendRows((*p.b)[:0], t.fields, p.columns, 0, p.rows, partBytes+2*int(bytes))
 		})
 		return nil

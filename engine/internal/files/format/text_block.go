@@ -2,11 +2,11 @@ package format
 
 import (
 	"slices"
-	"sync"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/system/spare"
 )
 
 // textBlock makes the text of some rows. It formats one column after the other, so that each step
@@ -20,7 +20,7 @@ type textBlock struct {
 // A block stays in the processor's cache.
 const blockRows, blockBytes = 256, 128 << 10
 
-var textBlocks = sync.Pool{New: func() any { return new(textBlock) }}
+var textBlocks spare.List[textBlock]
 
 // appendRows appends the rows from lo up to hi, but stops after enough bytes. It returns the next
 // row.
@@ -29,7 +29,7 @@ func appendRows(b []byte, fields []textField, columns []*vector.Vec, lo, hi, eno
 	for i, v := range columns {
 		appenders[i] = fields[i].appenderOf(v)
 	}
-	k := textBlocks.Get().(*textBlock)
+	k := textBlocks.Get()
 	for enough += len(b); lo < hi && len(b) < enough; {
 		n := rowsOfBlock(columns, lo, hi-lo)
 		k.reset(n * len(columns))
@@ -39,7 +39,7 @@ func appendRows(b []byte, fields []textField, columns []*vector.Vec, lo, hi, eno
 		if n == 1 { // the row may be too long for offsets
 			b = append(b, k.cells...)
 		} else {
-			b = k.appendCells(b)
+			b = k.appendCells(b, (hi-lo-1)/n, enough)
 		}
 		lo += n
 	}
@@ -93,10 +93,15 @@ func appendShort(b []byte, s string) []byte {
 	return append(b, s...)
 }
 
-// appendCells appends the cells in the order of the rows.
-func (k *textBlock) appendCells(b []byte) []byte {
+// appendCells appends the cells in the order of the rows. If b must grow, it gets room for some
+// further blocks, up to about most bytes. Growing by steps would touch four times the memory.
+func (k *textBlock) appendCells(b []byte, further, most int) []byte {
 	at, size := len(b), int(kernel.Sum(k.ends)-kernel.Sum(k.starts))
-	b, k.cells = slices.Grow(b, size+kernel.Padding)[:at+size], slices.Grow(k.cells, kernel.Padding)
+	if at+size+kernel.Padding > cap(b) {
+		later := min(further*size+size/2, max(most-at, 0))
+		b = slices.Grow(b, size+later+kernel.Padding)
+	}
+	b, k.cells = b[:at+size], slices.Grow(k.cells, kernel.Padding)
 	kernel.Concat(b[at:], 0, k.offsets, k.cells, k.starts, k.ends)
 	return b
 }
