@@ -47,26 +47,35 @@ const (
 	metricObjects   = "/memory/classes/heap/objects:bytes"
 )
 
-// minHeadroomBytes of garbage are always allowed. With less, a short query collects several times.
-const minHeadroomBytes = 16 << 20
+// leastGarbage returns the bytes of garbage that are always allowed. With less, a short query
+// collects several times: the buffers of each core count as garbage, and a collection stops and
+// wakes all cores.
+func leastGarbage(cores int, budget int64) uint64 {
+	const least, ofCore, budgetDivisor = 16 << 20, 2 << 20, 32
+	return uint64(max(least, min(int64(cores)*ofCore, budget/budgetDivisor, maxHeadroomBytes)))
+}
+
+var garbageIsLimited sync.Once
 
 // limitGarbage keeps Go's rule for a heap of medium size, but does not let a large one double.
-var limitGarbage = sync.OnceFunc(func() { tuneGC(100, maxHeadroomBytes) })
+func limitGarbage(e *engine.Engine) { garbageIsLimited.Do(func() { tuneGC(e, 100, maxHeadroomBytes) }) }
 
 // tuneGC sets how much garbage there may be, up to most percent of the live bytes, and does so
 // again after each collection. The headroom stays at least minHeadroom. GOGC in the environment has
 // priority.
-func tuneGC(most int, minHeadroom uint64) {
+func tuneGC(e *engine.Engine, most int, minHeadroom uint64) {
 	if os.Getenv("GOGC") != "" {
 		return
 	}
+	_, budget := e.MemoryUsed()
+	least := leastGarbage(runtime.GOMAXPROCS(0), budget)
 	type sentinel struct{ _ [16]byte }
 	var collected func(*sentinel)
 	headroom, last := minHeadroom, machine.CPUTime()-gcInterval
 	collected = func(s *sentinel) {
 		live, now := metric(metricLive), machine.CPUTime()
 		headroom, last = max(nextHeadroom(headroom, now-last), minHeadroom), now
-		debug.SetGCPercent(max(min(gcPercent(live, headroom), most), int(minHeadroomBytes*100/max(live, 4<<20))))
+		debug.SetGCPercent(max(min(gcPercent(live, headroom), most), int(least*100/max(live, 4<<20))))
 		runtime.SetFinalizer(s, collected)
 	}
 	collected(&sentinel{})

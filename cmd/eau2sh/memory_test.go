@@ -6,6 +6,16 @@ import (
 	"time"
 )
 
+func TestMoreCoresMayLeaveMoreGarbageWithinTheBudget(t *testing.T) {
+	for _, c := range []struct{ cores, budgetMB, wantMB int64 }{
+		{2, 4096, 16}, {16, 4096, 32}, {64, 4096, 128}, {64, 1024, 32}, {64, 256, 16}, {512, 1 << 20, 256},
+	} {
+		if got := leastGarbage(int(c.cores), c.budgetMB<<20); got != uint64(c.wantMB<<20) {
+			t.Errorf("%+v: %d bytes", c, got)
+		}
+	}
+}
+
 func TestGarbageOfANode(t *testing.T) {
 	for live, want := range map[uint64]int{0: 6400, 16 << 20: 1600, 256 << 20: 100, 512 << 20: 50, 1 << 40: 25} {
 		if got := gcPercent(live, maxHeadroomBytes); got != want {

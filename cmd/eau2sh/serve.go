@@ -200,7 +200,7 @@ func (o *serveOptions) run(ctx context.Context, stdout, stderr io.Writer) (err e
 		return err
 	}
 	defer web.close()
-	tuneGC(math.MaxInt, nodeHeadroomBytes)
+	tuneGC(e, math.MaxInt, nodeHeadroomBytes)
 	setMemoryLimit(e)
 	memory, stop := context.WithCancel(ctx)
 	var idle sync.WaitGroup

@@ -96,7 +96,7 @@ func openEngine(ctx context.Context, o engine.Options) (session, error) {
 	if err != nil {
 		return nil, err
 	}
-	limitGarbage()
+	limitGarbage(e)
 	setMemoryLimit(e)
 	return newSession(e), nil
 }
