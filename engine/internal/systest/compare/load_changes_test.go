@@ -95,8 +95,10 @@ func (c change) agrees(now, other loaded) bool {
 	return c.of == ofValues || isAdded || c.dropsWarning("") && len(without(others, own)) == 0
 }
 
+// withoutPlaces also writes the options in advice as for a COPY.
 func withoutPlaces(warnings ...string) (all []string) {
 	for _, w := range warnings {
+		w = strings.ReplaceAll(w, "read_csv(…, ", "WITH (")
 		all = append(all, places.ReplaceAllString(w, ""))
 	}
 	return all

@@ -25,6 +25,7 @@ var dirtyColumns = dirtyRow{"id", "k", "s", "t", "big"}
 type operand struct {
 	n             int
 	isNull, fails bool
+	isOpen        bool // it is of a group or partition that a failed filter may change
 }
 
 // verdict is the result of a condition in the model.
@@ -61,6 +62,8 @@ type dirtyJoins struct {
 	// computed has the relations of the query with computed columns that no condition uses yet. From
 	// two uses, further conditions may follow, which the model lacks.
 	computed [5]bool
+	// belowGroups has, for each relation, the filter below its GROUP BY or window, or nil.
+	belowGroups [5]func([]dirtyRow) verdict
 }
 
 func (g *dirtyJoins) fill() (statements []string) {
@@ -89,13 +92,15 @@ func (g *dirtyJoins) operand(table int, mayFail bool) modelExpr[operand] {
 		col = 2 + g.IntN(3)
 	}
 	form := [...]string{"%s", "%s", "%s::BIGINT", "%s::BIGINT", "%s + 1"}[col]
+	var below func([]dirtyRow) verdict
 	if mayFail && g.computed[table] && g.IntN(2) == 0 {
-		form, g.computed[table] = "%s_value", false
+		form, g.computed[table], below = "%s_value", false, g.belowGroups[table]
 	}
 	return modelExpr[operand]{fmt.Sprintf(form, fmt.Sprintf("x%d.%s", table, dirtyColumns[col])), func(rows []dirtyRow) operand {
 		literal := rows[table][col]
 		n, _ := strconv.Atoi(strings.Trim(literal, "'"))
-		return operand{n + col/4, literal == "NULL", literal == "'bad'" || n == math.MaxInt}
+		isOpen := below != nil && below(rows) == mustRaise
+		return operand{n + col/4, literal == "NULL", literal == "'bad'" || n == math.MaxInt, isOpen}
 	}}
 }
 
@@ -110,6 +115,8 @@ func compareOperands(x modelExpr[operand], sign string, y modelExpr[operand]) mo
 			return mustRaise
 		case !isNull && map[string]bool{"=": a.n == b.n, "<": a.n < b.n, "<>": a.n != b.n}[sign]:
 			return keepsRow
+		case a.isOpen || b.isOpen: // only a condition on its keys surely drops a group
+			return mayRaise
 		}
 		return dropsRow
 	}}
@@ -137,14 +144,20 @@ func (g *dirtyJoins) query() (sql string, tables []int, conds []modelExpr[verdic
 	for i := range 2 + g.IntN(4) {
 		tables, ids = append(tables, g.IntN(len(g.tables))), append(ids, fmt.Sprintf("x%d.id", i))
 		from := fmt.Sprintf("t%d x%d", tables[i], i)
-		g.computed[i] = false
+		g.computed[i], g.belowGroups[i] = false, nil
+		var own func([]dirtyRow) verdict
 		if g.IntN(4) == 0 {
 			c := g.filter(i)
+			own = c.eval
 			distinct := Choose(g.Rand, "{|DISTINCT}")
 			from, conds = fmt.Sprintf("(SELECT %s * FROM %s WHERE %s) x%d", distinct, from, c.sql, i), append(conds, c)
 		}
 		if g.computed[i] = g.IntN(3) == 0; g.computed[i] {
-			from = fmt.Sprintf("(%s) x%d", strings.ReplaceAll(subqueries[g.IntN(len(subqueries))], "@", from), i)
+			subquery := subqueries[g.IntN(len(subqueries))]
+			if strings.Contains(subquery, "max(") {
+				g.belowGroups[i] = own
+			}
+			from = fmt.Sprintf("(%s) x%d", strings.ReplaceAll(subquery, "@", from), i)
 		}
 		sql += " " + from
 		if i > 0 {
