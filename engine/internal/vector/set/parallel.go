@@ -65,6 +65,11 @@ func (b *bitset) spans(x int64) bool { return (uint64(x)-uint64(b.base))>>6 < ui
 func collectRange[T int32 | int64](b *bitset, xs []T, least, greatest T) {
 	base, words := uint64(b.base), b.words
 	first, last := (uint64(int64(least))-base)>>6, (uint64(int64(greatest))-base)>>6
+	// A new page that is read before it is written faults twice, and interrupts the other cores.
+	const pageWords = 4096 / 8
+	for i := first; i < last; i += pageWords {
+		atomic.OrUint64(&words[i], 0)
+	}
 	var firstBits, lastBits uint64
 	for _, x := range xs {
 		switch at := uint64(int64(x)) - base; at >> 6 {
