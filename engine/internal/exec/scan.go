@@ -49,8 +49,9 @@ type scan struct {
 	prefetcher *prefetcher // may be nil
 	mayStop    bool        // the first morsels may be all that is needed
 
-	rangeBytes int64 // what a range should unpack
-	aggregated []int // the columns of the table that are read for an aggregate, not for the filter
+	rangeBytes      int64 // what a range should unpack
+	readsManyChunks bool  // of a file; see manyChunks
+	aggregated      []int // the columns of the table that are read for an aggregate, not for the filter
 
 	mu      sync.Mutex // guards the fields below
 	idle    []*chunkReader
@@ -217,7 +218,7 @@ func (s *scan) planStages(ctx context.Context, first, chunks int) {
 	threads := len(s.workers)
 	s.complete, s.sharers, s.rangeBytes = complete, 1, rangeBytes
 	if s.node.Table.Traits().ReadsFile {
-		s.rangeBytes = fileRangeBytes
+		s.rangeBytes, s.readsManyChunks = fileRangeBytes, chunks >= manyChunks*threads
 	}
 	if rows := int64(s.node.Table.ChunkRows(first)); rows > vector.Size {
 		full := max(int((s.node.Rows()+rows/2)/rows), 1) // a short last chunk keeps no worker busy

@@ -22,6 +22,10 @@ const rangeBytes = 256 << 10
 // fileRangeBytes takes its place for a file, in which each range costs some system calls.
 const fileRangeBytes = 2 * rangeBytes
 
+// The ranges of a file take a tenth more time than its whole chunks, but spare each worker the page
+// faults for the memory of a chunk. That pays if a worker reads fewer than manyChunks.
+const manyChunks = 4
+
 // stagedChunk is a chunk that the first of its morsels reads for all.
 type stagedChunk struct {
 	mu      sync.Mutex
@@ -41,7 +45,7 @@ func (s *scan) readRanges(ctx context.Context, sw *scanWorker, p scanMorsel, lim
 		r.ranges.Limit(limit / 4 * 3)
 		defer r.ranges.Limit(0)
 	}
-	inRanges := limit > 0 || !s.copiesAll() && s.seekable(r.cursors[0], p.chunk)
+	inRanges := limit > 0 || s.rangesPay() && s.seekable(r.cursors[0], p.chunk)
 	for lo, end := p.lo, p.lo+p.n; lo < end; lo += r.size {
 		n := end - lo
 		if inRanges {
@@ -82,6 +86,9 @@ func (s *scan) splitLastChunks(ctx context.Context) {
 		s.parts = append(s.parts, p)
 	}
 }
+
+// rangesPay reports whether ranges are faster than whole chunks.
+func (s *scan) rangesPay() bool { return !s.copiesAll() && (s.mayStop || !s.readsManyChunks) }
 
 // copiesAll reports whether all rows go to new memory, whatever the size of a range.
 func (s *scan) copiesAll() bool { return s.lends == lendNothing && s.filter == nil }

@@ -23,7 +23,6 @@ type fileCursor struct {
 	defers   bool                     // likewise; see File.defersCodes
 	inRanges bool                     // likewise
 	ranged   map[int]*rangedChunk     // keyed by column
-	rows     []int32                  // see rowsOf
 	decoders map[int]*parquet.Decoder // keyed by column
 	kept     map[int]int64            // what each of them keeps for the next chunk
 	allKept  int64

@@ -3,15 +3,17 @@ package columnfile
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/files/fileset"
 )
 
-// A chunk of a local Parquet file that will not be cached is decoded in ranges. Each worker then
-// touches a tenth of the memory, and its operators find the rows in the processor's cache.
+// A chunk of a local Parquet file that will not be cached can be decoded in ranges. Each worker
+// then touches a tenth of the memory, and its operators find the rows in the processor's cache.
 
 // rangedChunk is the chunk of which a cursor reads the ranges of a column.
 type rangedChunk struct {
@@ -73,7 +75,7 @@ func (r *fileCursor) decodeRange(
 ) (*column.Array, error) {
 	f, c, some := r.file, r.file.columns[col].Load(), rows
 	if rows == nil {
-		some = r.rowsOf(lo, n)
+		some = allRows()[lo : lo+n]
 	}
 	if k.rows <= fewRows && k.rows+len(some) > fewRows {
 		r.leaveForIdle(c, k.chunk)
@@ -102,17 +104,8 @@ func (r *fileCursor) decodeRange(
 	return a, nil
 }
 
-// rowsOf returns the n rows from lo on. All columns of a range use the same list.
-func (r *fileCursor) rowsOf(lo, n int) []int32 {
-	if len(r.rows) != n || int(r.rows[0]) != lo {
-		rows := slices.Grow(r.rows[:0], n)[:n]
-		for i := range rows {
-			rows[i] = int32(lo + i)
-		}
-		r.rows = rows
-	}
-	return r.rows
-}
+// allRows returns the rows of the largest chunk, which must not be changed.
+var allRows = sync.OnceValue(func() []int32 { return vector.Range(0, column.ChunkRows) })
 
 // Narrow, Size, ExpectChunks, ExpectCopies and Limit do nothing: the chunks fit the budget.
 func (*fileCursor) Narrow(int, int, int, []string, []uint64) {}

@@ -14,5 +14,5 @@
 // hardly repeat. The first statement on a local file leaves that to the next (strings.go). A column
 // of which a query needs few rows is cached by the next such query, or when the engine is idle.
 // What a query copies to a table or a file is cached only the second time. A chunk that will not be
-// cached is decoded in ranges (cursor_ranges.go).
+// cached can be decoded in ranges (cursor_ranges.go).
 package columnfile
