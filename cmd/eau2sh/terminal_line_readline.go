@@ -8,6 +8,7 @@ import (
 	"os"
 	"runtime"
 	"slices"
+	"sync/atomic"
 
 	"github.com/chzyer/readline"
 )
@@ -17,14 +18,15 @@ import (
 // line in OnChange, because readline itself can neither replace typed text nor insert a text at
 // once.
 //
-// Only one goroutine may call readLine and close. readline's own goroutine calls filter and
-// OnChange.
+// Only one goroutine may call readLine and close. readline's own goroutine calls filter, OnChange
+// and Paint.
 type readlineEditor struct {
 	rl       *readline.Instance
 	in       *terminalInput
 	view     *view
 	complete func(line []rune, pos int) completion
-	recalls  bool // the history has entries
+	recalls  bool        // the history has entries
+	starting atomic.Bool // readLine has begun, and readline has not yet painted the prompt
 }
 
 // newTerminalEditor returns the editor of a terminal. Keys come from in, and the line is shown on
@@ -47,6 +49,7 @@ func newTerminalEditor(in, out *os.File, color bool, complete func(line []rune, 
 		HistorySearchFold:      true,
 		AutoComplete:           noCompleter{},
 		Listener:               e,
+		Painter:                e,
 		EOFPrompt:              "\n", // none
 		FuncFilterInputRune:    e.filter,
 		FuncIsTerminal:         func() bool { return true },
@@ -65,7 +68,7 @@ func newTerminalEditor(in, out *os.File, color bool, complete func(line []rune, 
 func (e *readlineEditor) readLine(prompt string) (string, error) {
 	e.view.begin(prompt)
 	e.in.resume()
-	e.in.open()
+	e.starting.Store(true)
 	line, err := e.rl.Readline()
 	e.in.shut()
 	switch {
@@ -77,6 +80,15 @@ func (e *readlineEditor) readLine(prompt string) (string, error) {
 		return "", err
 	}
 	return fromLine(line), nil
+}
+
+// Paint opens the input once readline paints the prompt of a new line. After a dropped key,
+// readline reads on without a pause, so an earlier Enter would clear its buffer while it paints.
+func (e *readlineEditor) Paint(line []rune, _ int) []rune {
+	if e.starting.Swap(false) {
+		e.in.open()
+	}
+	return line
 }
 
 func (e *readlineEditor) setHistory(entries []string) {
