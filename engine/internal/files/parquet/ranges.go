@@ -39,7 +39,7 @@ func (f *File) prefixBytes(c *columnChunk, share float64) int64 {
 	case f.quirks.onePage && !(f.quirks.cutsTexts && isPlainText):
 		page = data
 	}
-	return min(dict+int64(min(share*data+page, data))+readAhead+shortHeader, c.size)
+	return min(dict+int64(min(float64(share*data)+page, data))+readAhead+shortHeader, c.size)
 }
 
 // fetch gets the bytes for some rows of a column of a chunk at once, or for all if rows is nil. It
