@@ -34,14 +34,12 @@ type claim struct {
 type usage struct {
 	total   int64
 	lasting int64 // of those that have stalled, are long, or have outlived their ownership
-	stalled int64
 	shared  int64 // of the others that have never been the owner
 	idle    int64 // of those that have stalled, and have never been the owner
 }
 
 func (u usage) plus(v usage, sign int64) usage {
-	return usage{u.total + sign*v.total, u.lasting + sign*v.lasting, u.stalled + sign*v.stalled,
-		u.shared + sign*v.shared, u.idle + sign*v.idle}
+	return usage{u.total + sign*v.total, u.lasting + sign*v.lasting, u.shared + sign*v.shared, u.idle + sign*v.idle}
 }
 
 // engineBudget leaves a part of the engine's overdraft of a quarter to small jobs.
@@ -81,9 +79,9 @@ func (b *budget) count(now time.Duration) {
 		isNext := c.starves
 		switch {
 		case j.stalled && c.ownedUntil == 0:
-			c.counted.lasting, c.counted.stalled, c.counted.idle = size, size, size
+			c.counted.lasting, c.counted.idle = size, size
 		case j.stalled:
-			c.counted.lasting, c.counted.stalled = size, size
+			c.counted.lasting = size
 		case c.ownedUntil == 0 && !j.isLong():
 			c.counted.shared = size
 		case c.ownedUntil == 0, b.hasOutlived(j, now):

@@ -110,7 +110,8 @@ func (j *Job) Acquire(ctx context.Context, n int64, fallback Fallback, take func
 // TryReserve reports whether j may use n more bytes that it can do without. It reserves half as
 // much again, so that j does not soon have to wait because of them.
 //
-// Such memory gets only half of the shared part, and stalled jobs count. Otherwise the buffers of one
+// Such memory gets only half of the shared part, and stalled jobs count. Nor does it make j the
+// owner if lasting jobs have much, since these may be about to stall. Otherwise the buffers of one
 // open cursor after the other would fill the budget.
 func (j *Job) TryReserve(n int64) bool {
 	if j == nil {
@@ -138,7 +139,7 @@ func (j *Job) TryReserve(n int64) bool {
 			continue
 		}
 		hasOwned := j.claims[b.index].ownedUntil != 0
-		mayBegin := others.stalled <= b.shared/4 && !b.hasQueue(now)
+		mayBegin := others.lasting <= b.shared/4 && !b.hasQueue(now)
 		if !b.admits(j, now) || !hasOwned && !mayBegin {
 			return false
 		}

@@ -148,6 +148,25 @@ func (m *machine) awaitInVain(ctx context.Context, bytes int64) chan struct{} {
 	return gaveUp
 }
 
+// The first job might be a cursor that has not yet been found to be idle.
+func TestOptionalMemoryIsNotGivenToOneOwnerAfterTheOther(t *testing.T) {
+	simulate(t, 2, func(ctx context.Context, m *machine) {
+		m.startPlan(ctx, 1, 500, time.Hour)
+		time.Sleep(ownedTime + stallPeriod)
+		m.start(ctx, 1, func(ctx context.Context, j *Job) {
+			_ = runPlan(ctx, j, 0, func() {
+				if j.TryReserve(500) {
+					t.Error("a second job gets more than its share")
+				}
+				if !j.TryReserve(50) {
+					t.Error("it does not get its share")
+				}
+			})
+		})
+		synctest.Wait()
+	})
+}
+
 func TestAJobWaitsForAReleaseAsLongAsThereIsHope(t *testing.T) {
 	simulate(t, 2, func(ctx context.Context, m *machine) {
 		m.start(ctx, 1, func(ctx context.Context, j *Job) {
