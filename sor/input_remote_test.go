@@ -36,12 +36,13 @@ func TestAReadThatMayStopFetchesNoPartForEachThread(t *testing.T) {
 	size := int64(len(content))
 	for _, rows := range []int{10, 1500, 32 << 10} { // a part has 1,024
 		synctest.Test(t, func(t *testing.T) {
-			s, got := &slowServer{ctx: t.Context(), content: content}, 0
+			s := &slowServer{ctx: t.Context(), content: content}
+			var got atomic.Int64 // the threads emit at once
 			o := Options{part: 1 << 20, Threads: 32, Restart: restarts}
 			o.SQL.Hooks.MayStop = true
 			in := FromSource("a.sor", io.NewSectionReader(prefetch.NewFile(s, size), 0, size))
 			_, _, err := in.Read(t.Context(), o, func(c Chunk) error {
-				if got += int(c.Arrays[0].Stats.Rows); got >= rows {
+				if got.Add(int64(c.Arrays[0].Stats.Rows)) >= int64(rows) {
 					return enough
 				}
 				return nil
