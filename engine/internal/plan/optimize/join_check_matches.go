@@ -32,24 +32,30 @@ func (c *checker) joined(j *plan.Join, left, right uncertainRows, partial plan.S
 	if !keepLeft && !keepRight {
 		return c.changedByPairs(j, pairs)
 	}
-	out, on := c.matched(j, pairs)
 	cross := pairs.rows.(*plan.Join)
+	out, on := c.matched(j, pairs, hasRow(0), hasRow(plan.WidthOf(cross.Left)))
 	out.rows = &plan.Join{Left: cross.Left, Right: cross.Right, On: on, KeepLeft: keepLeft, KeepRight: keepRight}
 	return out.projected()
 }
 
-// matched returns pairs as rows of j, if they pass the condition that it also returns.
-func (c *checker) matched(j *plan.Join, pairs uncertainRows) (uncertainRows, plan.Expr) {
+// hasRow returns a condition that is true unless an outer join has put NULLs in place of the
+// projected rows that begin at the column first.
+func hasRow(first int) plan.Expr { return plan.NewColumn(first, "x", plan.BoolType) }
+
+// matched returns pairs as rows of j, if they pass the condition that it also returns. hasLeft and
+// hasRight are true where a pair has that side. A row without a possible match certainly gets NULLs.
+func (c *checker) matched(j *plan.Join, pairs uncertainRows, hasLeft, hasRight plan.Expr) (uncertainRows, plan.Expr) {
 	mayMatch, unknown := c.condition(operandRows(j), pairs, j.On)
-	pairs.doubtful, pairs.unknown = anyOf(pairs.doubtful, unknown), slices.Clone(pairs.unknown)
+	isPair := allOf(hasLeft, hasRight)
+	pairs.doubtful, pairs.unknown = anyOf(pairs.doubtful, allOf(isPair, unknown)), slices.Clone(pairs.unknown)
 	width := plan.WidthOf(j.Left)
-	for col := range pairs.unknown {
-		isPadded, isDoubtful := j.KeepRight, pairs.sides[0]
+	for col, own := range pairs.unknown {
+		isPadded, isDoubtful, hasSide := j.KeepRight, pairs.sides[0], hasLeft
 		if col >= width {
-			isPadded, isDoubtful = j.KeepLeft, pairs.sides[1]
+			isPadded, isDoubtful, hasSide = j.KeepLeft, pairs.sides[1], hasRight
 		}
 		if isPadded { // NULLs may take the place of the match
-			pairs.unknown[col] = anyOf(pairs.unknown[col], isDoubtful, unknown)
+			pairs.unknown[col] = anyOf(allOf(hasSide, own), allOf(isPair, anyOf(isDoubtful, unknown)))
 		}
 	}
 	return pairs, mayMatch
@@ -57,7 +63,7 @@ func (c *checker) matched(j *plan.Join, pairs uncertainRows) (uncertainRows, pla
 
 // changedByPairs returns the rows of j that some pairs of rows may change.
 func (c *checker) changedByPairs(j *plan.Join, pairs uncertainRows) uncertainRows {
-	out, on := c.matched(j, pairs)
+	out, on := c.matched(j, pairs, always, always)
 	if j.Kind == plan.Inner {
 		return out.where(on).projected()
 	}

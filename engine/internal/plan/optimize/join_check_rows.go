@@ -37,6 +37,18 @@ func anyOf(conds ...plan.Expr) plan.Expr {
 	return plan.Or(conds...)
 }
 
+// allOf is plan.And, but gives always or never where it can.
+func allOf(conds ...plan.Expr) plan.Expr {
+	conds = slices.DeleteFunc(slices.Clone(conds), func(e plan.Expr) bool { return e == always })
+	switch {
+	case len(conds) == 0:
+		return always
+	case slices.Contains(conds, never):
+		return never
+	}
+	return plan.And(conds...)
+}
+
 func isNot(cond plan.Expr) plan.Expr { return &plan.Not{X: orFalse(cond)} }
 
 func nullFor(e plan.Expr) plan.Expr {
@@ -91,7 +103,7 @@ func (u uncertainRows) mapped(f func(plan.Expr) plan.Expr) uncertainRows {
 	return u
 }
 
-// projected returns u over rows that have a column for each of its expressions, and one more.
+// projected returns u over rows that have TRUE, and then a column for each of its expressions.
 func (u uncertainRows) projected() uncertainRows {
 	p := &plan.Project{Input: u.rows, Exprs: []plan.Expr{always}, Names: []string{"x"}}
 	u = u.mapped(func(e plan.Expr) plan.Expr {

@@ -52,6 +52,21 @@ func TestAnErrorIsNoMatch(t *testing.T) {
 	Expect(t, e, where+"NOT EXISTS (FROM c WHERE nullif(c.s::INT + 10, e.id) IS NULL) => error: 'bad' is not an INT")
 }
 
+// The bad row of c has no match in b whatever its value, so its b.id is NULL, and matches no row of d.
+func TestTheNullsOfARowWithoutAPossibleMatchAreKnown(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e, tablesWithABadKey...)
+	const on = " ON c.id = b.id AND c.s::INT > 1 LEFT JOIN d ON d.id >= b.id AND "
+	for _, from := range []string{"c LEFT JOIN b", "b RIGHT JOIN c"} {
+		Expect(t, e, "SELECT count(d.id) FROM "+from+on+"d.id = c.s::INT => 8")
+		Expect(t, e, "SELECT count(d.id) FROM "+from+on+"c.s::INT > 1 => 36")
+	}
+	Expect(t, e, "SELECT count(d.id) FROM c FULL JOIN b"+on+"c.s::INT > 1 => 36")
+	RunAll(t, e, "INSERT INTO b VALUES (999, '999')")
+	Expect(t, e, "SELECT count(d.id) FROM c LEFT JOIN b"+on+"d.id = c.s::INT => error: 'bad' is not an INT")
+}
+
 // The key of these joins is computed, so no runtime filter skips the bad row.
 func TestAJoinKeepsABadValueFromASubquery(t *testing.T) {
 	t.Parallel()
