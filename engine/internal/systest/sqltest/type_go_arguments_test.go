@@ -98,12 +98,12 @@ func TestADurationThatLosesNanosecondsWarns(t *testing.T) {
 	}
 	enginetest.RowsOf(t, e, "CREATE TABLE t (took INTERVAL)")
 	for text, arg := range map[string]any{
-		"INSERT INTO t VALUES (?)":     took,
-		"UPDATE t SET took = ?":        took,
-		"FROM t WHERE took IN (?)":     []time.Duration{took, took + 1},
-		"SELECT CAST(? AS INTERVAL[])": []time.Duration{took},
-		"SELECT nanoseconds(?)":        1500,
-		"FROM laps(?)":                 1500,
+		"INSERT INTO t VALUES (?)":                                 took,
+		"UPDATE t SET took = ?":                                    took,
+		"FROM t WHERE took IN (?)":                                 []time.Duration{took, took + 1},
+		"SELECT CAST(? AS INTERVAL[])":                             []time.Duration{took},
+		"SELECT nanoseconds(?)":                                    1500,
+		"FROM laps(?)":                                             1500,
 		"SELECT nanoseconds(i) FROM GENERATE_SERIES(1500, ?) s(i)": 1510,
 	} {
 		done, err := e.Exec(ctx, text, arg)
