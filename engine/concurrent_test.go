@@ -152,16 +152,14 @@ func TestCloseEndsWhatRuns(t *testing.T) {
 		errs := make([]error, len(gates))
 		for i := range gates {
 			gates[i] = newGate()
-			over.Add(1)
-			go func() {
-				defer over.Done()
+			over.Go(func() {
 				d := e.Table("t").Select(Func1(gates[i].pass, Col("row")).As("x"))
 				if i%2 == 0 {
 					_, errs[i] = d.Save(context.Background(), fmt.Sprintf("x%d", i))
 				} else {
 					errs[i] = d.ForEachBatch(context.Background(), func(Batch) error { return nil })
 				}
-			}()
+			})
 			busy.Go(func() { <-gates[i].running })
 		}
 		busy.Wait()

@@ -147,8 +147,7 @@ func TestCertificateErrorsAreNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = Dial(t.Context(), s.Addr().String(), o)
-	var unknown x509.UnknownAuthorityError
-	if !errors.As(err, &unknown) {
+	if _, ok := errors.AsType[x509.UnknownAuthorityError](err); !ok {
 		t.Errorf("error %v", err)
 	}
 }

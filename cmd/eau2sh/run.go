@@ -41,17 +41,15 @@ func run(args []string, env environment, open opener) int {
 	c.SetIn(env.stdin)
 	c.SetOut(env.stdout)
 	c.SetErr(env.stderr)
-	var command commandError
 	err := c.Execute()
-	if errors.As(err, &command) {
+	if command, ok := errors.AsType[commandError](err); ok {
 		if code = command.error; !errors.As(code, new(reportedError)) {
 			fmt.Fprintf(env.stderr, "error: %s%s\n", objstore.Redact(code.Error()), advise(code, false))
 		}
 	} else if err != nil {
 		code = usageError{err}
 	}
-	var usage usageError
-	if errors.As(code, &usage) {
+	if usage, ok := errors.AsType[usageError](code); ok {
 		fmt.Fprintf(env.stderr, "eau2sh: %s\nTry 'eau2sh --help'.\n", objstore.Redact(usage.Error()))
 	}
 	return exitCode(code)

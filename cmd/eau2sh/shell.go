@@ -307,8 +307,7 @@ func (sh *shell) reportIn(name string, st statement, err error) {
 	if name != "" {
 		where = fmt.Sprintf("%s:%d: ", name, st.at.line)
 	}
-	var e *engine.Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*engine.Error](err); ok {
 		message = e.Error()
 		if e.Line > 0 {
 			if e.Statement == st.text { // the texts differ if a dot command made or repeated the statement

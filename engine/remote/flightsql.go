@@ -105,8 +105,7 @@ func flightStatus(err error) error {
 		code = codes.ResourceExhausted
 	}
 	message := err.Error()
-	var e *syntax.Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*syntax.Error](err); ok {
 		message = e.Detail()
 	}
 	return status.Error(code, wire.CutStatus(message))

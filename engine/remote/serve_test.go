@@ -88,8 +88,7 @@ func TestAClientsMemoryIsBounded(t *testing.T) {
 		}
 		err = rows.Close()
 	}
-	var memory *exec.ErrMemory
-	if !errors.As(err, &memory) {
+	if _, ok := errors.AsType[*exec.ErrMemory](err); !ok {
 		t.Errorf("error %v", err)
 	}
 	if used := MemoryUsed(e); used != 0 {

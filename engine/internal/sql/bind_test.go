@@ -97,8 +97,7 @@ func bindText(text string, cat Catalogue, d syntax.Dialect) (*Bound, error) {
 }
 
 func detail(err error) string {
-	var e *syntax.Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*syntax.Error](err); ok {
 		return e.Detail()
 	}
 	return "not an *Error: " + err.Error()

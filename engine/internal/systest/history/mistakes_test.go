@@ -287,8 +287,7 @@ func (r *round) insist(n *node, sql string) (clean bool, err error) {
 
 // codeOf returns the SQLSTATE of an error, or "" if it is not the answer of a node.
 func codeOf(err error) string {
-	var refusal *pgconn.PgError
-	if errors.As(err, &refusal) {
+	if refusal, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return refusal.Code
 	}
 	return ""
