@@ -10,13 +10,12 @@ import (
 
 	"github.com/eau2db/eau2/internal/system/activity"
 	"github.com/eau2db/eau2/internal/tables/names"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // inEveryMode runs a test with the node of a holder of table t, and the node of a waiter.
 func inEveryMode(t *testing.T, test func(t *testing.T, holder, waiter *Node)) {
 	t.Run("alone", func(t *testing.T) {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			n := open(t, Options{})
 			createNumbers(t, t.Context(), n, 4)
 			test(t, n, n)

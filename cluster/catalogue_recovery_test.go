@@ -11,7 +11,6 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/tables/access"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // intsOf returns the first column of a table.
@@ -49,7 +48,7 @@ func appendInts(t *testing.T, n *Node, values []int64) {
 func withEmptyTable(t *testing.T, f func(t *testing.T, m *mesh)) { withEmptyTableOn(t, 2, f) }
 
 func withEmptyTableOn(t *testing.T, nodes int, f func(t *testing.T, m *mesh)) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m := startMesh(t, nodes, 2, true)
 		w, err := m.nodes[0].Create(t.Context(), "t")
 		must(t, err)
@@ -267,7 +266,7 @@ func TestLateRowsOfAllTypesAreCopiedBesideThoseWithOtherColumns(t *testing.T) {
 
 // Just after a partition, the manager of a lock may still be out of reach.
 func TestLateRowsAreRecoveredOnceWithoutLocksAtOtherNodes(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m, nets := startFlawed(t, true)
 		nets[1].unheard.Store(true)
 		for i := range 10 {

@@ -14,7 +14,6 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // segmentCount returns the number of segments of a table, once compaction has ended.
@@ -36,7 +35,7 @@ func singleRows(t *testing.T, n *Node, name string) (s *sample, insert func(rows
 }
 
 func TestQueryOfAnotherNodeKeepsTheSegmentsThatItHolds(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m := startMesh(t, 2, 1, true)
 		s, insert := singleRows(t, m.nodes[0], "t")
 		insert(compactionFanIn - 1)
@@ -75,7 +74,7 @@ func (o olderRelease) Call(ctx context.Context, node, kind string, request []byt
 }
 
 func TestSegmentsStayForANodeThatCannotSayWhatItUses(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m := startMesh(t, 2, 1, false)
 		synctest.Wait()
 		net := m.nodes[0].net
@@ -90,7 +89,7 @@ func TestSegmentsStayForANodeThatCannotSayWhatItUses(t *testing.T) {
 }
 
 func TestTablesThatAreReplacedInALoopDoNotPileUp(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n, s := startMesh(t, 1, 1, true).nodes[0], sample{seed: 1, rows: 1, chunkRows: 1, columns: 1}
 		for range 3 * collectEvery {
 			w, err := n.Replace(t.Context(), "t")
@@ -105,7 +104,7 @@ func TestTablesThatAreReplacedInALoopDoNotPileUp(t *testing.T) {
 }
 
 func TestInsertsStallWhileCompactionLags(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n := open(t, Options{})
 		s, insert := singleRows(t, n, "t")
 		r, err := n.Replacing(t.Context(), "t") // keeps compaction off

@@ -13,7 +13,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 const dataDir = "/some/data"
@@ -303,7 +302,7 @@ func TestFullDiskIsReportedAndCleared(t *testing.T) {
 
 // Full packs are finished while the load goes on. If that fails the load must fail too.
 func TestFailureInTheBackgroundEndsTheLoad(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		disk := vfstest.NewDisk()
 		n, err := openDisk(disk)
 		must(t, err)

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // idOf returns the id of a table.
@@ -163,7 +163,7 @@ func TestOtherNodesKnowTheNameOfATableWithADamagedEntry(t *testing.T) {
 // Rows that were replaced stay on disk for a while, without an entry. If they get damaged, they are
 // no lost table.
 func TestDamagedRowsThatWereReplacedStayGone(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, 2, 2)
 		n, m := w.hosts[0].node, w.hosts[1]
 		must(t, stepSample(1).load(n, "t"))

@@ -7,7 +7,6 @@ import (
 	"testing/synctest"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
@@ -160,7 +159,7 @@ func TestFilesAndLogDoNotGrowWithCommits(t *testing.T) {
 }
 
 func TestNodesAgreeOnMergedVersions(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, 3, 2)
 		m := newHistoryModel(t, w.hosts[0].node)
 		for i := range 2 * compactionFanIn {

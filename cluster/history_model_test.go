@@ -7,13 +7,13 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/internal/tables/timetravel"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
@@ -248,7 +248,7 @@ func TestVersionsAgreeWithAModel(t *testing.T) {
 }
 
 func TestVersionsOutliveKillsAndAllThreeDisks(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, 3, 2)
 		m := newHistoryModel(t, w.hosts[0].node)
 		for _, killed := range w.hosts {

@@ -4,16 +4,16 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // Nodes that start with nothing but their directories find each other, even if their seed is gone
 // permanently.
 func TestNodesFindEachOtherAgain(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, 4, 2)
 		must(t, stepSample(9).load(w.hosts[0].node, "t"))
 		w.settled(time.Hour)

@@ -9,8 +9,6 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
-
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 func TestKeysAreListed(t *testing.T) {
@@ -84,7 +82,7 @@ func FuzzParseKeys(f *testing.F) {
 }
 
 func TestTableIsWaitedFor(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m := startMesh(t, 2, 1, false)
 		alone := open(t, Options{})
 		for _, c := range []struct {

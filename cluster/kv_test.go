@@ -16,7 +16,6 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 func TestValuesAreWrittenOnce(t *testing.T) {
@@ -81,7 +80,7 @@ func TestKeysThatCannotBe(t *testing.T) {
 }
 
 func TestGetAndWaitWaits(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n := open(t, Options{})
 		ctx, s := t.Context(), n.Store()
 		var mu sync.Mutex
@@ -117,7 +116,7 @@ func TestGetAndWaitWaits(t *testing.T) {
 }
 
 func TestGetAndWaitEnds(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n := open(t, Options{})
 		ctx, cancel := context.WithCancel(t.Context())
 		ended, closed := make(chan error, 1), make(chan error, 1)
@@ -142,7 +141,7 @@ func TestGetAndWaitEnds(t *testing.T) {
 }
 
 func TestGetAndWaitWaitsForTables(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n := open(t, Options{})
 		w, err := n.Create(t.Context(), "t")
 		must(t, err)

@@ -3,11 +3,11 @@ package cluster
 import (
 	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/consensus"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // tryJoin adds a node in memory to a mesh.
@@ -21,7 +21,7 @@ func (m *mesh) tryJoin() error {
 }
 
 func TestNodeWithALogAdmitsMembers(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m, ctx := startMesh(t, 1, 2, true), t.Context()
 		createNumbers(t, ctx, m.nodes[0], 2)
 		appendNumbers(t, ctx, m.nodes[0], 2, 4)
@@ -57,7 +57,7 @@ func TestNodeWithALogAdmitsMembers(t *testing.T) {
 }
 
 func TestAJoiningNodeImportsItsLog(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m, n, ctx := startMesh(t, 2, 2, true), open(t, Options{}), t.Context()
 		for rows, at := range []*Node{m.nodes[0], n} {
 			createNumbers(t, ctx, at, 2+rows)
@@ -88,7 +88,7 @@ func TestALogThatCannotBeReplicatedKeepsOthersOut(t *testing.T) {
 }
 
 func TestTheLogStartsAfterARollingUpgrade(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m, ctx := startOlderMesh(t, 3, 2, true), t.Context()
 		createNumbers(t, ctx, m.nodes[0], 4)
 		m.protocol = 0

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
@@ -27,7 +26,7 @@ func TestSimulationOfChanges(t *testing.T) {
 		nodes := cmp.Or(*simNodes, []int{1, 3, 5, 2, 4}[seed%5])
 		t.Run(fmt.Sprintf("seed=%d,nodes=%d", seed, nodes), func(t *testing.T) {
 			t.Parallel()
-			nodetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				s := &changeSimulation{simulation: &simulation{world: newWorld(t, seed, nodes, 2), logged: map[string][]int64{}}}
 				s.moved, s.states = map[int64]error{}, map[uint64][]byte{}
 				t.Cleanup(s.calls.Wait)

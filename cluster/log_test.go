@@ -15,7 +15,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
@@ -107,7 +106,7 @@ func TestLateRowsAreMergedWithAdoptedOnes(t *testing.T) {
 // One of two voters cannot store its own commit. The commit is in the log of the
 // leader, and takes effect long after the homes have asked whether they may remove its rows.
 func TestThePiecesOfAnUnknownOutcomeStay(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m, ctx := startMesh(t, 1, 1, true), t.Context()
 		createNumbers(t, ctx, m.nodes[0], 3)
 		must(t, deleting(t, m.nodes[0], 2).Commit(ctx))
@@ -159,7 +158,7 @@ func TestLeftoversDoNotFenceARunningNodeAgain(t *testing.T) {
 }
 
 func TestANodeFarBehindGetsASnapshot(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m, ctx := startMesh(t, 3, 2, true), t.Context()
 		createNumbers(t, ctx, m.nodes[0], 3)
 		m.kill(2)
@@ -184,7 +183,7 @@ func TestANodeFarBehindGetsASnapshot(t *testing.T) {
 func TestACommitSurvivesACrashAtEveryWrite(t *testing.T) {
 	for victim := range 2 {
 		for step, done := int64(0), false; !done; step += testsize.Of[int64](7, 1, 1) {
-			nodetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				m, ctx := startMesh(t, 3, 2, true), t.Context()
 				createNumbers(t, ctx, m.nodes[0], 2)
 				appendNumbers(t, ctx, m.nodes[2], 2, 3)
@@ -221,7 +220,7 @@ func TestACommitSurvivesACrashAtEveryWrite(t *testing.T) {
 }
 
 func TestResourcesStayFlatDuringManyChanges(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m, ctx := startMesh(t, 3, 2, true), t.Context()
 		createNumbers(t, ctx, m.nodes[0], 20)
 		for i := range testsize.Of(100, 400, 5000) {
@@ -246,7 +245,7 @@ func FuzzRequestsOfTheLog(f *testing.F) {
 		f.Add(uint8(i), []byte("\x00\x01a\x01\x01\x02\x08\x03"))
 	}
 	f.Fuzz(func(t *testing.T, kind uint8, request []byte) {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			m := startMesh(t, 2, 2, false)
 			createNumbers(t, t.Context(), m.nodes[0], 2)
 			_, _ = m.nodes[0].exchange(t.Context(), m.nodes[1].id, kinds[int(kind)%len(kinds)], request)

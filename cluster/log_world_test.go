@@ -6,17 +6,17 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // inWorld runs a test on whole nodes that all have the numbers from 0 to 3 in table t, which is in
 // the log. The first node leads.
 func inWorld(t *testing.T, nodes int, test func(t *testing.T, w *world, m []*machine)) {
 	t.Parallel()
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, nodes, nodes)
 		createNumbers(t, t.Context(), w.hosts[0].node, 5)
 		w.hosts[0].delete(4)

@@ -10,13 +10,12 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // A node that leaves permanently hands everything over first, and the others forget it.
 func TestNodeThatLeavesHandsEverythingOver(t *testing.T) {
 	for _, replicas := range []int{1, 2} {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t, 1, 3, replicas)
 			data := stepSample(9)
 			id, err := data.loadAs(t.Context(), w.hosts[0].node, "full")
@@ -59,7 +58,7 @@ func TestNodeThatLeavesHandsEverythingOver(t *testing.T) {
 // A table that is being loaded when one of its nodes hands everything over must not lose the chunks
 // that it has sent there.
 func TestALoadCountsOnNoNodeThatLeaves(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, 3, 1)
 		data := stepSample(9)
 		loading, err := w.hosts[0].node.Create(t.Context(), "t")
@@ -90,7 +89,7 @@ func TestTheLastNodeLoadsWhileItIsLeaving(t *testing.T) {
 // A change that a node has not announced when it leaves fails as on a closed node, and says so
 // once.
 func TestChangesFailAsClosedAfterTheNodeHasLeft(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n := newWorld(t, 1, 1, 1).hosts[0].node
 		must(t, sample{columns: 1}.load(n, "old"))
 		loading, err := n.Create(t.Context(), "new")
@@ -113,7 +112,7 @@ func TestChangesFailAsClosedAfterTheNodeHasLeft(t *testing.T) {
 
 // So does a change at a node that has stopped because it cannot accept connections any more.
 func TestChangesFailAsClosedAfterTheNodeHasStopped(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m := newWorld(t, 1, 2, 1).hosts[0]
 		must(t, sample{columns: 1}.load(m.node, "t"))
 		m.host.Kill()
@@ -125,7 +124,7 @@ func TestChangesFailAsClosedAfterTheNodeHasStopped(t *testing.T) {
 
 // A node that has only read the manifest of a table without rows has no copy of it.
 func TestNodeThatLeavesHandsOverTablesWithoutRows(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, 2, 2)
 		data := sample{columns: 2}
 		id, err := data.loadAs(t.Context(), w.hosts[0].node, "empty")

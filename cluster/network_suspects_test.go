@@ -7,12 +7,12 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // fill makes every write to the disk fail. free ends that.
@@ -45,7 +45,7 @@ func (w *world) again(what string, f func(ctx context.Context) error) {
 // A node whose disk is full holds up nobody, and makes room when tables are dropped. What it missed
 // comes later.
 func TestFullDiskOfOneNodeHoldsUpNobody(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, 4, 2)
 		old, data := stepSample(3), stepSample(9)
 		for _, name := range []string{"a", "b"} {
@@ -86,7 +86,7 @@ func TestFullDiskOfOneNodeHoldsUpNobody(t *testing.T) {
 
 // If there is no other node for the copies, the node says so, until they are there.
 func TestUnderReplicationIsReportedUntilItEnds(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, 2, 2)
 		data := stepSample(3)
 		var told []UnderReplication

@@ -10,7 +10,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/internal/system/activity"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // onlyWork returns the one piece of work of a kind at n, and what it holds.
@@ -43,7 +42,7 @@ func killWork(t *testing.T, n *Node, w *activity.Work) {
 }
 
 func TestCompactionIsListedAndCanBeKilled(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n, ctx := open(t, Options{}), t.Context()
 		createNumbers(t, ctx, n, 3000)
 		n.compactor.pause()
@@ -73,7 +72,7 @@ func TestCompactionIsListedAndCanBeKilled(t *testing.T) {
 }
 
 func TestInsertsDoNotStallBehindAKilledMerge(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n := startMesh(t, 1, 1, false).nodes[0]
 		s, insert := singleRows(t, n, "t")
 		n.compactor.pause()
@@ -100,7 +99,7 @@ func TestInsertsDoNotStallBehindAKilledMerge(t *testing.T) {
 }
 
 func TestASortIsListedAndCanBeKilled(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n, ctx := open(t, Options{}), t.Context()
 		n.SetRewriter(func(ctx context.Context, _ *Writer, _ *Table, _, _ int, _ []int) (*Table, error) {
 			<-ctx.Done()
@@ -148,7 +147,7 @@ func (s stuckNetwork) Fetch(ctx context.Context, node, kind string, request []by
 }
 
 func TestRepairIsListedAndCanBeKilled(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m := startMesh(t, 3, 2, false)
 		n, s, unstuck := m.nodes[0], sample{seed: 1, rows: 400, chunkRows: 7}, make(chan struct{})
 		must(t, s.load(n, "t"))
@@ -176,7 +175,7 @@ func TestRepairIsListedAndCanBeKilled(t *testing.T) {
 }
 
 func TestScrubbingIsListedAndCanBeKilled(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n, started := startMesh(t, 1, 1, true).nodes[0], time.Now()
 		synctest.Wait()
 		must(t, sample{seed: 1, rows: 400, chunkRows: 100}.load(n, "t"))

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"maps"
 	"testing"
+	"testing/synctest"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 var errNoPatch = errors.New("the columns can have no patch")
@@ -126,7 +126,7 @@ func (m modelTable) wantPatches(t *testing.T, nodes []*Node, ofAll bool) {
 
 func TestRepairKeepsPatchesWithTheirChunks(t *testing.T) {
 	for _, isOld := range []bool{false, true} {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			c, ctx := startMesh(t, 3, 2, true), context.WithValue(t.Context(), withoutBases{}, isOld)
 			m := rowsFrom(100, 40, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12)
 			must(t, errors.Join(m.store(ctx, c.nodes[0].Create, "t", 8), m.commitPatch(ctx, c.nodes[0], 0, 1)))
@@ -144,7 +144,7 @@ func TestRepairKeepsPatchesWithTheirChunks(t *testing.T) {
 }
 
 func TestLargePatchesAreWrittenToTheHomesOfTheirChunks(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c, ctx, m := startMesh(t, 4, 2, true), t.Context(), rowsFrom(100, 20_000)
 		m.columns = []int{2, 6, 10, 14}
 		must(t, errors.Join(m.store(ctx, c.nodes[0].Create, "t", 4000), m.commitPatch(ctx, c.nodes[1], 0, 1)))
@@ -160,7 +160,7 @@ func TestLargePatchesAreWrittenToTheHomesOfTheirChunks(t *testing.T) {
 }
 
 func TestNoPatchesWithoutALog(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n, m := startOlderMesh(t, 2, 2, true).nodes[0], rowsFrom(100, 40, 2, 3)
 		must(t, m.store(t.Context(), n.Create, "t", 20))
 		wantErr(t, m.commitPatch(t.Context(), n, 0, 1), errNoPatch)

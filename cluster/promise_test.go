@@ -4,10 +4,10 @@ import (
 	"context"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
@@ -86,7 +86,7 @@ func TestAcknowledgedLoadsAreDurable(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, seed := range seeds {
-				nodetest.Bubble(t, func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
 					w := newWorld(t, seed, 4, 2)
 					data, create := stepSample(9), w.hosts[0].node.Create
 					if seed >= 8 {
@@ -112,7 +112,7 @@ func TestAcknowledgedLoadsAreDurable(t *testing.T) {
 // of the table. So the entry must go too.
 func TestLoadThatEndsWithItsNodeLeavesNoTable(t *testing.T) {
 	for seed := range uint64(8) {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t, seed, 2, 2)
 			m := w.hosts[0]
 			wait := m.loading(stepSample(9), m.node.Create)
@@ -139,7 +139,7 @@ func TestLoadThatEndsWithItsNodeLeavesNoTable(t *testing.T) {
 // Damaged files of one node hide nothing, at no node, and are replaced from the copies of others.
 func TestDamageOfOneNodeIsReadAroundAndRepaired(t *testing.T) {
 	for part := 11; part >= 0; part -= testsize.Of(12, 4, 1) {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t, 1, 3, 2)
 			data := stepSample(9)
 			id, err := data.loadAs(t.Context(), w.hosts[0].node, "t")
@@ -177,7 +177,7 @@ func TestDamageOfOneNodeIsReadAroundAndRepaired(t *testing.T) {
 
 // Damage of data that was read before, or that nobody reads, is found and repaired.
 func TestDamageAfterTheFirstReadIsFound(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, 3, 2)
 		data := stepSample(9)
 		id, err := data.loadAs(t.Context(), w.hosts[0].node, "t")

@@ -4,9 +4,8 @@ import (
 	"errors"
 	"io"
 	"testing"
+	"testing/synctest"
 	"time"
-
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 func TestLoneReplicasAreCopiedAtOnce(t *testing.T) {
@@ -27,7 +26,7 @@ func TestLoneReplicasAreCopiedAtOnce(t *testing.T) {
 }
 
 func TestManifestOfAMissedSegmentIsStored(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m := newWorld(t, 1, 3, 1).hosts
 		createNumbers(t, t.Context(), m[0].node, 5)
 		m[0].leave()

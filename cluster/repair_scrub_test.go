@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // Damage that is not found while a node runs adds up, until all copies fail at their next start.
@@ -40,7 +40,7 @@ func TestVerifyFindsDamageInEveryByte(t *testing.T) {
 
 // A node has read its manifests long ago, but a new node needs them from the files.
 func TestDamagedManifestsAreRenewed(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, 2, 2)
 		data := sample{columns: 2}
 		id, err := data.loadAs(t.Context(), w.hosts[0].node, "empty")
@@ -90,7 +90,7 @@ func TestVerifyAcceptsTheDirectoriesOfAllFormats(t *testing.T) {
 }
 
 func TestScrubbingSlowsDownWhileThereAreQueries(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var p scrubPace
 		idle := p.pause(scrubRate)
 		p.queried.Store(true)

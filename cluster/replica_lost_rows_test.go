@@ -2,10 +2,10 @@ package cluster
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/internal/tables/lostrows"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // loseAfter lets the last of three nodes write alone. The others get only its entries, and then
@@ -38,7 +38,7 @@ func (m *machine) forgetLostRows(want lostrows.Count, left string) {
 
 func TestForgetSegmentWithoutAManifest(t *testing.T) {
 	for _, logged := range []bool{false, true} {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			m := newWorld(t, 1, 3, 2).hosts
 			createNumbers(t, t.Context(), m[0].node, 2)
 			if logged {
@@ -56,7 +56,7 @@ func TestForgetSegmentWithoutAManifest(t *testing.T) {
 }
 
 func TestForgetTableWithoutAManifest(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m := newWorld(t, 1, 3, 2).hosts
 		loseAfter(t, m, func() { createNumbers(t, t.Context(), m[2].node, 2) }, func() {})
 		_, err := m[0].node.ForgetLostRows(t.Context(), "t")
@@ -67,7 +67,7 @@ func TestForgetTableWithoutAManifest(t *testing.T) {
 }
 
 func TestSegmentsOutliveTheManifestOfTheirTable(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, 1, 2)
 		createNumbers(t, t.Context(), w.hosts[0].node, 2)
 		must(t, w.add().start())

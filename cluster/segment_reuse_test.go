@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // A node that has forgotten some of its segments uses their Lamport counts again.
@@ -78,7 +78,7 @@ func TestANodeThatHasForgottenItsAppendsNeitherLosesNorRepeatsThem(t *testing.T)
 }
 
 func TestAReplacementHasNotSeenSegmentsThatOnlyHaveTheSameCounts(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, 3, 3)
 		m := w.hosts
 		createNumbers(t, t.Context(), m[0].node, 1)

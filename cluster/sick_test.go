@@ -10,11 +10,11 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // hangingDisk is a disk whose syncs wait while the test holds a lock.
@@ -321,7 +321,7 @@ func TestANodeStartsOnAFullDisk(t *testing.T) {
 }
 
 func TestRepairGoesOnBesideANodeThatKeepsRestarting(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, 4, 2)
 		m := w.hosts
 		must(t, rowsFrom(0, 200).store(t.Context(), m[0].node.Create, "t", 10))
@@ -346,7 +346,7 @@ func TestRepairGoesOnBesideANodeThatKeepsRestarting(t *testing.T) {
 }
 
 func TestARollingRestartMovesNoChunks(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, 6, 2)
 		must(t, rowsFrom(0, 200).store(t.Context(), w.hosts[0].node.Create, "t", 10))
 		w.heal()

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -17,7 +18,6 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/simulate"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
@@ -43,7 +43,7 @@ func TestSimulation(t *testing.T) {
 		}
 		t.Run(fmt.Sprintf("seed=%d,nodes=%d,replicas=%d", seed, nodes, replicas), func(t *testing.T) {
 			t.Parallel()
-			nodetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				s := &simulation{
 					world: newWorld(t, seed, nodes, replicas), size: nodes,
 					made: map[string]sample{}, dropping: map[string]bool{}, dropped: map[string]bool{}, put: map[Key]string{},
@@ -65,7 +65,7 @@ func TestSimulation(t *testing.T) {
 
 func TestTheSeedFixesIDsAndPlacement(t *testing.T) {
 	run := func(seed uint64) (placed string) {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			s := &simulation{world: newWorld(t, seed, 3, 2), made: map[string]sample{}}
 			s.settled(time.Minute)
 			for _, m := range s.running() { // at the same time

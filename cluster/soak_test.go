@@ -12,7 +12,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
@@ -113,14 +112,14 @@ func TestResourcesStayFlatDuringADayOfInserts(t *testing.T) {
 		must(t, tab.Release())
 	}
 	t.Run("without a cluster", func(t *testing.T) {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			disk := vfstest.NewDisk()
 			soak(t, []*Node{open(t, Options{Dir: dataDir, FS: disk})}, []*vfstest.Disk{disk})
 		})
 	})
 	for _, nodes := range []int{1, 3} {
 		t.Run(fmt.Sprint(nodes, " nodes"), func(t *testing.T) {
-			nodetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				m := startMesh(t, nodes, 2, true)
 				soak(t, m.nodes, m.disks)
 			})

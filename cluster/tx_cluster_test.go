@@ -13,14 +13,13 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/locks"
 	"github.com/eau2db/eau2/internal/feature"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // withAndWithoutLog runs a test on three nodes that replicate the log, and on three older ones.
 func withAndWithoutLog(t *testing.T, test func(*testing.T, *mesh)) {
 	for _, protocol := range []byte{firstProtocol[feature.Log], firstProtocol[feature.Log] - 1} {
 		t.Run(fmt.Sprint("protocol ", protocol), func(t *testing.T) {
-			nodetest.Bubble(t, func(t *testing.T) { test(t, startMeshOf(t, protocol, 3, 2, true)) })
+			synctest.Test(t, func(t *testing.T) { test(t, startMeshOf(t, protocol, 3, 2, true)) })
 		})
 	}
 }
@@ -97,7 +96,7 @@ func (n withoutValues) Fetch(ctx context.Context, node, kind string, request []b
 }
 
 func TestVacuumSaysThatItCannotReadAChunk(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m := startMeshOf(t, protocolVersion, 3, 1, true)
 		createNumbers(t, t.Context(), m.nodes[0], 36_000)
 		must(t, deleting(t, m.nodes[0], 0).Commit(t.Context()))
@@ -142,7 +141,7 @@ func TestVacuumWaitsForQueriesOfAllNodes(t *testing.T) {
 }
 
 func TestLockOfANodeThatIsCutOffEnds(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n := startMesh(t, 1, 1, false).nodes[0]
 		err := n.serveLock(t.Context(), "t"+holderSeparator+"away", func([]byte) error { return nil })
 		wantErr(t, err, ErrUnavailable)
@@ -154,7 +153,7 @@ func TestLockOfANodeThatIsCutOffEnds(t *testing.T) {
 
 // A backup holds all tables from its beginning, and may read the last one much later.
 func TestAHeldTableOutlivesItsRetention(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m, ctx := startMesh(t, 3, 1, true), t.Context()
 		createNumbers(t, ctx, m.nodes[0], 30_000)
 		held, err := m.nodes[0].Table(ctx, "t")

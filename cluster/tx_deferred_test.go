@@ -8,7 +8,6 @@ import (
 	"testing/synctest"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // withOpenAppend runs a test on one node and on three, with and without a history. Table t has the
@@ -27,7 +26,7 @@ func withOpenAppend(t *testing.T, test func(t *testing.T, tx *Tx, other *Node)) 
 			test(t, tx, other)
 		}
 		t.Run(fmt.Sprint("alone, history ", history), func(t *testing.T) {
-			nodetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				n := openNumbers(t, vfstest.NewDisk(), 4)
 				run(t, n, n)
 			})

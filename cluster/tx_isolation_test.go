@@ -9,7 +9,6 @@ import (
 	"testing/synctest"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // onEveryTopology runs a test on a node without a network, on one that serves, and on three. The
@@ -17,7 +16,7 @@ import (
 func onEveryTopology(t *testing.T, test func(t *testing.T, n, other *Node)) {
 	for _, nodes := range []int{0, 1} {
 		t.Run(fmt.Sprint(nodes, " members"), func(t *testing.T) {
-			nodetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				if nodes == 0 {
 					n := openNumbers(t, vfstest.NewDisk(), 0)
 					test(t, n, n)

@@ -11,7 +11,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 func TestCommitInClusterKeepsLaterRows(t *testing.T) {
@@ -124,7 +123,7 @@ func startFlawed(t *testing.T, lockless bool) (m *mesh, nets []*flawedNetwork) {
 }
 
 func TestCommitsWithoutLocksNeverBothSucceed(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m, nets := startFlawed(t, true)
 		first, second := deleting(t, m.nodes[0], 0), deleting(t, m.nodes[1], 1)
 		nets[0].announces = func() {
@@ -140,7 +139,7 @@ func TestCommitsWithoutLocksNeverBothSucceed(t *testing.T) {
 }
 
 func TestUnheardCommitHasUnknownOutcome(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m, nets := startFlawed(t, false)
 		nets[0].unheard.Store(true)
 		err := deleting(t, m.nodes[0], 0).Commit(t.Context())
@@ -185,7 +184,7 @@ func TestClusterRefusesWhatNeedsTheLog(t *testing.T) {
 }
 
 func TestRewritesLeaveFewOldTables(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m := startOlderMesh(t, 2, 2, false)
 		createNumbers(t, t.Context(), m.nodes[0], 6)
 		for number := range int64(5) {

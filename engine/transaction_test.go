@@ -15,7 +15,6 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // converse runs lines of the form "statement => what its answer contains". Without an arrow, the
@@ -167,7 +166,7 @@ func TestAfterAConflictOnlyRollbackWorks(t *testing.T) {
 }
 
 func TestADeadlockEndsWithAConflict(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		e := OpenEngine(t, Options{})
 		one, two := NewConn(e), NewConn(e)
 		converse(t, e, "CREATE TABLE a AS SELECT 0 AS x", "CREATE TABLE b AS FROM a")
@@ -189,7 +188,7 @@ func TestADeadlockEndsWithAConflict(t *testing.T) {
 }
 
 func TestForUpdateWaitsAndReadsTheLatestRows(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		e := OpenEngine(t, Options{})
 		one, two := NewConn(e), NewConn(e)
 		const read = "SELECT x + y FROM a, v FOR UPDATE"
@@ -278,7 +277,7 @@ func TestADeleteLeavesRowsThatItsTransactionHasNotSeen(t *testing.T) {
 }
 
 func TestTwoDeletesOfOneChunk(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		e := OpenEngine(t, Options{})
 		c := NewConn(e)
 		converse(t, c, "CREATE TABLE t AS SELECT i FROM range(60) r(i)", "BEGIN", "DELETE FROM t WHERE i % 2 = 0 => 30 rows")

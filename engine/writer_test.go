@@ -12,7 +12,6 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 func TestFramesAreMadeOfRowsAndSlices(t *testing.T) {
@@ -140,7 +139,7 @@ func TestFramesThatCannotBe(t *testing.T) {
 }
 
 func TestWritersEndWithContextAndEngine(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		e := OpenEngine(t, Options{})
 		ctx, cancel := context.WithCancel(t.Context())
 		w, err := e.Create(ctx, "t", FrameColumns)

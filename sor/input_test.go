@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+	"testing/synctest"
 	"time"
 	"unicode/utf16"
 
@@ -21,7 +22,6 @@ import (
 
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/system/tempfile"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
@@ -391,7 +391,7 @@ func TestSpoolGoesToFile(t *testing.T) {
 }
 
 func TestProgressIsNotTooOften(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		calls := 0
 		m := newMeter(fromText(small), &Options{Progress: func(Progress) { calls++ }})
 		for range 1000 {

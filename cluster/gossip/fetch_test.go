@@ -5,17 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // If the question of a starting node is lost, the node asks again, even if announcements keep
 // changing the catalogue.
 func TestARequestIsRetriedWhileTheCatalogueChanges(t *testing.T) {
 	for _, answered := range []bool{false, true} {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			c, err := newCatalogue(nil)
 			if err != nil {
 				t.Fatal(err)

@@ -5,19 +5,19 @@ import (
 	"errors"
 	"flag"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/gossip"
 	"github.com/eau2db/eau2/cluster/simulate"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 var lan = simulate.Options{Latency: time.Millisecond}
 
 // simulated runs a test in a world of its own.
 func simulated(t *testing.T, f func(t *testing.T, w *world)) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, lan)
 		f(t, w)
 		w.close()

@@ -34,8 +34,7 @@ func (n *Network) packet(from, to netip.AddrPort, b []byte) {
 }
 
 // deliver passes packets to the reader, in the order in which they were sent, until the port is
-// closed. It is one goroutine, not a timer for each packet: the race detector of Go 1.26 crashes if
-// timers in a synctest bubble start very many goroutines.
+// closed.
 func (p *port) deliver() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()

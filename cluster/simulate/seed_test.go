@@ -3,16 +3,16 @@ package simulate_test
 import (
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/cluster/simulate"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // arrivals sends 100 packets over one link, and noise packets between them over another. It returns
 // how long each of the 100 took, or 0 if it was lost.
 func arrivals(t *testing.T, seed uint64, noise int) (took []time.Duration) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n := simulate.New(seed, simulate.Options{Latency: latency, Loss: 0.3})
 		a, errA := n.Host("10.0.0.1").Transport(1)
 		b, errB := n.Host("10.0.0.2").Transport(1)

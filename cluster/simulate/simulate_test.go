@@ -9,13 +9,13 @@ import (
 	"os"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/memberlist"
 	"go.uber.org/goleak"
 
 	"github.com/eau2db/eau2/cluster/simulate"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -32,7 +32,7 @@ type pair struct {
 
 // connected runs f with a stream from one host to another.
 func connected(t *testing.T, f func(t *testing.T, p pair)) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		p := pair{n: simulate.New(1, simulate.Options{Latency: latency})}
 		p.a, p.b = p.n.Host("10.0.0.1"), p.n.Host("10.0.0.2")
 		var err error
@@ -173,7 +173,7 @@ func TestNobodyIsReachedOverACutOrWhenDown(t *testing.T) {
 }
 
 func TestPacketsTakeTimeAndGetLost(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n := simulate.New(1, simulate.Options{Latency: latency, Loss: 0.25})
 		open := func(ip string) memberlist.Transport {
 			tr, err := n.Host(ip).Transport(7946)

@@ -9,8 +9,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // pipes is a listener whose connections are net.Pipes.
@@ -59,7 +57,7 @@ func newPiped(t *testing.T, o Options) (*Server, *pipes) {
 // Server and client run with a simulated clock. An hour passes at once, and a silent node is
 // noticed in time.
 func TestRunsInABubble(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s, p := newPiped(t, Options{})
 		s.HandleStream("ticks", func(ctx context.Context, _ []byte, out *Sender) error {
 			for range 60 {
@@ -107,7 +105,7 @@ func TestRunsInABubble(t *testing.T) {
 
 // A node that does not answer, but keeps the connection open, is unavailable after some seconds.
 func TestSilentPeerIsUnavailable(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s, p := newPiped(t, Options{})
 		s.HandleCall("hang", func(ctx context.Context, _ []byte) ([]byte, error) {
 			<-ctx.Done()
@@ -147,7 +145,7 @@ func TestSilentPeerIsUnavailable(t *testing.T) {
 // If a caller begins a request and does not finish it, the server closes the connection. Otherwise
 // it would keep others waiting.
 func TestRequestsThatDoNotComeEnd(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s, p := newPiped(t, Options{})
 		served := make(chan error)
 		go func() { served <- s.Serve() }()
@@ -192,7 +190,7 @@ func (s *stall) Write(b []byte) (int, error) {
 
 // A connection on which nothing is said does not hold up a server that closes.
 func TestSilentConnectionDoesNotHoldUpClose(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s, p := newPiped(t, Options{})
 		served := make(chan error)
 		go func() { served <- s.Serve() }()
@@ -213,7 +211,7 @@ func TestSilentConnectionDoesNotHoldUpClose(t *testing.T) {
 
 // However many requests clients begin, those of nodes are received.
 func TestClientsDoNotHoldUpNodes(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		key := []byte("0123456789abcdef0123456789abcdef")
 		s, p := newPiped(t, Options{Key: key, Address: "node:1"})
 		served := make(chan error)

@@ -15,7 +15,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/internal/system/bandwidth"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // distant is a connection that seems to lead to another machine. It counts what it writes.
@@ -133,7 +132,7 @@ func FuzzCompressedBody(f *testing.F) {
 func TestOnlyWhatGoesToAnotherMachineIsCompressed(t *testing.T) {
 	body := bodies(pieceBytes / 4)[codecDigrams]
 	for _, c := range []struct{ isDistant, hasLink bool }{{true, true}, {true, false}, {false, true}, {false, false}} {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			var up, down atomic.Int64
 			s, p := newPiped(t, Options{})
 			if c.isDistant {

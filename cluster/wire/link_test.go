@@ -19,7 +19,6 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // linked is a server and a node that calls it, in a bubble.
@@ -34,7 +33,7 @@ type linked struct {
 
 // inBubble calls f when the node has had time to open its link. change may be nil.
 func inBubble(t *testing.T, o Options, c ClientOptions, change func(*Server), f func(*linked)) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s, p := newPiped(t, o)
 		l := &linked{t: t, server: s, ended: make(chan error, 2*maxStreams)}
 		s.HandleStream("echo", func(_ context.Context, request []byte, out *Sender) error { return out.Block(request, nil) })

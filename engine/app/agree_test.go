@@ -9,12 +9,12 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // crowd is a group of nodes on one mesh that start and end independently.
@@ -209,7 +209,7 @@ func TestDeathBeforeTheStart(t *testing.T) {
 		{askFollow, after, []error{ErrNodeGone}},
 	} {
 		t.Run(death.ask+" "+death.moment, func(t *testing.T) {
-			nodetest.Bubble(t, func(t *testing.T) { // fails if all goroutines wait forever
+			synctest.Test(t, func(t *testing.T) { // fails if all goroutines wait forever
 				c := newCrowd(t)
 				var once sync.Once
 				dead, died := "", make(chan bool)
@@ -256,7 +256,7 @@ func TestDeathBeforeTheStart(t *testing.T) {
 // A node has acknowledged a proposal that failed, but has not received the abort. It still takes
 // part in the next proposal.
 func TestLostAbortIsRepeated(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCrowd(t)
 		var ids []string
 		for range 4 { // directories store the ids of their nodes, which decide who proposes
@@ -382,7 +382,7 @@ func (h records) Handle(_ context.Context, r slog.Record) error {
 // The other nodes take the proposer for dead, and it ends alone. It does not refuse them: they wait
 // for another node.
 func TestProposerThatWasGivenUpEndsAlone(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCrowd(t)
 		var once sync.Once
 		proposer, begun := "", make(chan bool)

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // recoverer is an Application made of two functions.
@@ -54,7 +54,7 @@ var deaths = map[string]func(ctx context.Context, node *Node, die func()) error{
 	},
 }
 
-func TestDeathOfANodeEndsTheRun(t *testing.T) { nodetest.Bubble(t, testDeathOfANodeEndsTheRun) }
+func TestDeathOfANodeEndsTheRun(t *testing.T) { synctest.Test(t, testDeathOfANodeEndsTheRun) }
 
 func testDeathOfANodeEndsTheRun(t *testing.T) {
 	for _, n := range []int{2, 3, 5} {
@@ -80,7 +80,7 @@ func testDeathOfANodeEndsTheRun(t *testing.T) {
 	}
 }
 
-func TestRecovererGoesOn(t *testing.T) { nodetest.Bubble(t, testRecovererGoesOn) }
+func TestRecovererGoesOn(t *testing.T) { synctest.Test(t, testRecovererGoesOn) }
 
 func testRecovererGoesOn(t *testing.T) {
 	for _, n := range []int{2, 3, 5} {

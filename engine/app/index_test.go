@@ -11,10 +11,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 func TestNodesAreOrderedByIndex(t *testing.T) {
@@ -64,7 +64,7 @@ func TestNodesAreOrderedByIndex(t *testing.T) {
 func TestDirectoriesKeepTheirIndexesUnderOtherNames(t *testing.T) {
 	dirs := []string{t.TempDir(), t.TempDir(), t.TempDir()}
 	for _, names := range [][]string{{"a", "b", "c"}, {"z", "y", "x"}} {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			c := newCrowd(t)
 			for i, name := range names {
 				c.dirs[name] = dirs[i]

@@ -11,12 +11,12 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
@@ -148,7 +148,7 @@ func (w walker) walk(ctx context.Context, node *Node) error {
 // runWithKill runs an application in simulated time, and kills a node at a step, or none at step
 // -1. In each round it is another node. It returns the number of steps.
 func runWithKill(t *testing.T, newApp func(*results) Application, round, step int) (steps int) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := &slowWorld{mesh: cluster.NewMesh(), random: rand.New(rand.NewPCG(uint64(round), uint64(step))), killAt: step}
 		var found results
 		app := newApp(&found)

@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // Both sides of a partition go on, and each leaves hints for the other.
@@ -48,7 +48,7 @@ func TestAValueThatIsReplacedWithoutADeleteGivesAWarning(t *testing.T) {
 		},
 		func(ctx context.Context, node *Node) error { return has(ctx, node, node.KeyAt(0, "other"), 2) },
 	} {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			if err := RunLocal(t.Context(), 3, recovering(onNode(1, f)), o); err != nil {
 				t.Fatal(err)
 			}
@@ -67,7 +67,7 @@ func TestADeleteThatALostNodeNeverGetsGivesAWarning(t *testing.T) {
 		k := node.KeyAt(0, "k")
 		return errors.Join(putAs(ctx, node, k, 1, false), node.Kill(0), node.Store().Delete(ctx, k))
 	}))
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		alone := RunOptions{Options: engine.Options{Dir: filepath.Join(o.Dir, "node0")}}
 		if err := errors.Join(Run(t.Context(), alone, doNothing), RunLocal(t.Context(), 3, doNothing, o)); err != nil {
 			t.Fatal(err)

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
@@ -23,7 +23,7 @@ func recovering(f ApplicationFunc) Application {
 // runThree runs f on three nodes with two replicas, in simulated time. They survive deaths.
 func runThree(t *testing.T, dir string, f ApplicationFunc) {
 	t.Helper()
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		if err := RunLocalWithReplicas(t.Context(), 3, 2, recovering(f), engine.Options{Dir: dir, Threads: 1}); err != nil {
 			t.Fatal(err)
 		}
@@ -188,7 +188,7 @@ func TestALossWhileAFrameIsPut(t *testing.T) {
 	}
 }
 
-func TestSurvivorsTakeOverTheShareOfALostNode(t *testing.T) { nodetest.Bubble(t, testTakeOver) }
+func TestSurvivorsTakeOverTheShareOfALostNode(t *testing.T) { synctest.Test(t, testTakeOver) }
 
 func testTakeOver(t *testing.T) {
 	for victim := range 3 {
@@ -303,7 +303,7 @@ func TestKeysForARunEndWithIt(t *testing.T) {
 			}
 			return end.by(node)
 		})
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			if err := is(RunLocalWithReplicas(t.Context(), 3, 2, app, engine.Options{Dir: dir}), end.want); err != nil {
 				t.Errorf("run %d: %v", round, err)
 			}

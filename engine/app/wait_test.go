@@ -64,7 +64,7 @@ func TestMainSaysWhereTheMissingNodeCanJoin(t *testing.T) {
 // One node has joined, but never begins. The other one warns, whichever of them would propose.
 func TestNodeThatNeverBeginsIsWarnedOf(t *testing.T) {
 	for _, proposer := range []bool{false, true} {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			mesh, said := cluster.NewMesh(), make(chan slog.Record, 1000)
 			o := Options{Logger: slog.New(records{slog.DiscardHandler, said})}
 			a, b := openRun(t, o, 2, doNothing, mesh.Join("a")), openRun(t, o, 2, doNothing, mesh.Join("b"))
@@ -132,7 +132,7 @@ func endsWithin(t *testing.T, mesh *cluster.Mesh, f ApplicationFunc) []error {
 
 // Node 0 knows that all have ended, and ignores the death of node 2 that node 1 recovers from.
 func TestDeathWhileTheNodesLeave(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		mesh := cluster.NewMesh()
 		errs := endsWithin(t, mesh, func(ctx context.Context, node *Node) error {
 			r := node.run
@@ -158,7 +158,7 @@ func TestDeathWhileTheNodesLeave(t *testing.T) {
 
 // Node 1 gives up node 0, and dies when only that one has heard of it.
 func TestNodeThatWasGivenUpTellsTheOthers(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		mesh := cluster.NewMesh()
 		errs := endsWithin(t, mesh, func(ctx context.Context, node *Node) error {
 			switch r := node.run; node.Index() {
@@ -183,7 +183,7 @@ func TestNodeThatWasGivenUpTellsTheOthers(t *testing.T) {
 }
 
 func TestALongWaitNamesItsKey(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var told strings.Builder
 		wait := ApplicationFunc(func(ctx context.Context, node *Node) error {
 			ctx, cancel := context.WithTimeout(ctx, 2*longWait)

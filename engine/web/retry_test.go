@@ -6,9 +6,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
-
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 func TestRetriesWaitAsLongAsTheServerNeeds(t *testing.T) {
@@ -31,7 +30,7 @@ func TestRetriesWaitAsLongAsTheServerNeeds(t *testing.T) {
 		{"forbidden", answer(403, "1"), time.Hour, 1, "refused"},
 		{"silent", os.ErrDeadlineExceeded, time.Hour, silentTries, "EAU2_HTTP_TIMEOUT"},
 	} {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			up, n := time.Now().Add(c.down), 0
 			err := retry(t.Context(), func() error {
 				n++

@@ -8,9 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
-
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 var errSlowDown = byStatus(http.StatusServiceUnavailable, nil, errors.New("slow down"))
@@ -47,7 +46,7 @@ func crowd(t *testing.T, to server, takes int64, requests int, refusal error) (r
 func TestABusyServerGetsFewerRequests(t *testing.T) {
 	const requests = 1280
 	for takes, mostRefused := range map[int64]int64{1: requests / 4, 4: requests / 8, 16: requests / 8, 64: 0} {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
 			refused, most := crowd(t, server{t.Name(), "bucket"}, takes, requests, errSlowDown)
 			best := time.Duration(requests/takes) * 30 * time.Millisecond
@@ -60,13 +59,13 @@ func TestABusyServerGetsFewerRequests(t *testing.T) {
 
 func TestAServerThatDropsConnectionsGetsFewerRequests(t *testing.T) {
 	for _, takes := range []int64{2, 4, 16} {
-		nodetest.Bubble(t, func(t *testing.T) { crowd(t, server{t.Name(), "bucket"}, takes, 1280, io.EOF) })
+		synctest.Test(t, func(t *testing.T) { crowd(t, server{t.Name(), "bucket"}, takes, 1280, io.EOF) })
 	}
 }
 
 // The first error ends a statement. It must not wait until all others have had as many tries.
 func TestARequestThatIsTriedAgainGoesFirst(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		to := server{t.Name(), "bucket"}
 		defer delete(throttles.byServer, to)
 		ctx, cancel := context.WithCancel(t.Context())
@@ -92,7 +91,7 @@ func TestARequestThatIsTriedAgainGoesFirst(t *testing.T) {
 }
 
 func TestAWebServerGetsFewRequestsUntilItKeepsAConnection(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		if _, most := crowd(t, server{host: t.Name()}, 64, 128, errSlowDown); most != smallRequests {
 			t.Errorf("%d at once", most)
 		}
@@ -100,7 +99,7 @@ func TestAWebServerGetsFewRequestsUntilItKeepsAConnection(t *testing.T) {
 }
 
 func TestACancelledRequestLeavesTheQueue(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		to := server{t.Name(), "bucket"}
 		defer delete(throttles.byServer, to)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)

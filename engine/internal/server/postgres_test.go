@@ -4,10 +4,10 @@ import (
 	"maps"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // login returns another connection to the server of c, as PostgreSQL's protocol makes it.
@@ -147,7 +147,7 @@ func TestAnErrorAbortsATransactionOfPostgres(t *testing.T) {
 }
 
 func TestReadCommittedHoldsOnlyWhatItWrites(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		first := openConn(t, Options{})
 		a, b := login(t, first, nil), login(t, first, nil)
 		play(t, a, b, `

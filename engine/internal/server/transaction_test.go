@@ -5,10 +5,10 @@ import (
 	"log/slog"
 	"strconv"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 func openConn(t *testing.T, o Options) *Conn {
@@ -47,7 +47,7 @@ func run(t *testing.T, c *Conn, texts ...string) error {
 }
 
 func TestAnIdleTransactionIsRolledBack(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := openConn(t, Options{})
 		c.NewTransaction("")
 		err := run(t, c, "BEGIN", "CREATE TABLE t (x INT)")
@@ -93,7 +93,7 @@ func TestTransactionsAreLimitedAndCanAlwaysEnd(t *testing.T) {
 }
 
 func TestAStalledClientKeepsItsLockUntilSomebodyWaits(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := openConn(t, Options{})
 		c.NewTransaction("")
 		if err := run(t, c, "CREATE TABLE t AS SELECT 1 AS x", "BEGIN", "DELETE FROM t"); err != nil {

@@ -9,7 +9,6 @@ import (
 	"testing/synctest"
 
 	"github.com/eau2db/eau2/internal/system/asynclog"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // terminal stands still until its channel is closed.
@@ -24,7 +23,7 @@ func (t *terminal) Write(b []byte) (int, error) {
 }
 
 func TestNobodyWaitsForTheTerminal(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		screen := &terminal{goesOn: make(chan struct{})}
 		log, flush := asynclog.Start(slog.New(slog.NewTextHandler(screen, nil)))
 		log.Info("first")

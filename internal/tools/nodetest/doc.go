@@ -1,2 +1,2 @@
-// Package nodetest helps tests that run nodes of a cluster, or that need simulated time.
+// Package nodetest helps tests that run nodes of a cluster.
 package nodetest

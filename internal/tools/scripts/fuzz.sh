@@ -27,8 +27,7 @@ fi
 # Each package is linked once for all its targets.
 $GO test -c -vet off -o "$binaries/" $GUIDED $packages
 
-# Some targets run ten inputs a second. They pass if they are interrupted. FUZZTIME is a count, since
-# up to Go 1.26 the end of a time can fail a run that found nothing (go.dev/issue/75804).
+# Some targets run ten inputs a second. They pass if they are interrupted.
 limit=
 if [ -n "$GUIDED" ] && command -v timeout >/dev/null; then
 	limit="timeout --foreground --preserve-status -s INT $FUZZLIMIT"

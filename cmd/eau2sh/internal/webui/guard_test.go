@@ -9,9 +9,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
-
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 var guarded = strings.Fields("session tables columns complete history cluster kill query profile download upload")
@@ -76,7 +75,7 @@ func TestALinkWorksOnce(t *testing.T) {
 }
 
 func TestTheLinkForTheBrowserExpires(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		g := newGuard("127.0.0.1:1", nil)
 		_, seen, _ := strings.Cut(g.browserLink(), "#code=")
 		_, printed, _ := strings.Cut(g.link(), "#code=")

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // remoteParts returns the lines of the fragments and stages in the plan of a query.
@@ -86,7 +86,7 @@ func TestTheFirstUseOfAStoredFieldNeedsOnlyAMajority(t *testing.T) {
 		"CREATE TABLE t (a INT); LOAD '" + path + "' INTO t WITH (append, once)",
 		"CREATE MATERIALIZED VIEW t AS SELECT 7 AS a",
 	} {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			nodes, mesh := OpenMesh(t, 3, 2, Options{})
 			mesh.Kill(Core(nodes[2]).Node.ID())
 			RunAll(t, nodes[0], strings.Split(first, "; ")...)
@@ -101,7 +101,7 @@ func TestTheMethodDropWithoutAMajority(t *testing.T) {
 		"CREATE SEQUENCE s OWNED BY t.id":      nil,
 		"CREATE TABLE c (id INT REFERENCES t)": ErrNoMajority, // a provisional drop would have no effect
 	} {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			nodes, mesh := OpenMesh(t, 3, 3, Options{Dialect: "duckdb"})
 			RunAll(t, nodes[0], "CREATE TABLE t (id INT PRIMARY KEY)", dependent)
 			mesh.Kill(Core(nodes[1]).Node.ID())

@@ -8,12 +8,11 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/systest/enginetest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 func TestReplacingATableKeepsTheInsertsOfANodeThatWasAway(t *testing.T) {
 	dirs := []string{t.TempDir(), t.TempDir()}
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		mesh := cluster.NewMesh()
 		start := func(i int) *engine.Engine {
 			e := enginetest.OpenEngine(t, engine.Options{Dir: dirs[i]})

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
@@ -17,7 +18,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // undoScripts run with a default history. AT has no blanks around its arrow, as that ends a line's
@@ -328,7 +328,7 @@ func TestAJoiningNodeBringsItsHistory(t *testing.T) {
 }
 
 func TestExpiredVersionsLeaveNoValuesInFiles(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		dir := t.TempDir()
 		hasMarker := func() (found bool) {
 			files, _ := filepath.Glob(filepath.Join(dir, "*"))

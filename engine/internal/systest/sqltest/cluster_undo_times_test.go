@@ -5,15 +5,15 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/systest/enginetest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 func TestATimeInAGapGivesTheEarlierVersion(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		e := enginetest.OpenEngine(t, engine.Options{History: "1 day"})
 		enginetest.Expect(t, e, "CREATE TABLE t (n INT)")
 		for range 1010 {

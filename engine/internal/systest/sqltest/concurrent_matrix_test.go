@@ -9,7 +9,6 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // writers are two sessions in the dialect postgres, on different nodes if there are several.
@@ -25,7 +24,7 @@ func withWriters(t *testing.T, test func(w writers)) {
 	for _, nodes := range []int{0, 1, 3} {
 		for _, options := range []string{"", " WITH (history = '1 day')"} {
 			t.Run(fmt.Sprint(nodes, " members", options), func(t *testing.T) {
-				nodetest.Bubble(t, func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
 					var all []*Engine
 					if nodes == 0 {
 						all = append(all, OpenEngine(t, Options{}))

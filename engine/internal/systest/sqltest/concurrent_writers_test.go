@@ -10,7 +10,6 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // gates has a channel for each argument of the SQL function AT_GATE, which waits until that is
@@ -57,7 +56,7 @@ func TestARunningInsertSurvivesChangesOfItsTable(t *testing.T) {
 	} {
 		for _, count := range []int{1, 3} {
 			t.Run(fmt.Sprint(change, " on ", count), func(t *testing.T) {
-				nodetest.Bubble(t, func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
 					nodes := OpenNodes(t, count, 2, Options{})
 					RowsOf(t, nodes[0], "CREATE TABLE t (id INT, x INT, y INT)")
 					RowsOf(t, nodes[0], "INSERT INTO t VALUES (-1, 0, 0), (-2, 0, 0)")
@@ -119,7 +118,7 @@ func TestAWriterFromBeforeAnAlterCommitsWithNoInsert(t *testing.T) {
 // A retry locks each table that it reads. If it read a and then waited for b, an INSERT into a
 // would hold its snapshot back, and each change of b would make it fail again.
 func TestARetryLocksItsTablesBeforeItReadsThem(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		e := OpenEngine(t, Options{})
 		gate, open := newSQLGate()
 		RowsOf(t, e, fmt.Sprint("CREATE TABLE a AS SELECT 0 AS n, ", gate, " AS gate"))

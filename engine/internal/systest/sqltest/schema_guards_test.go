@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
@@ -161,7 +161,7 @@ func (r *ddlRun) outcome(first, second error) ddlOutcome {
 
 // serialOutcomes returns those of both orders, and those of a conflict of either statement.
 func serialOutcomes(t *testing.T, setUp, first, second string) (orders, conflicts []ddlOutcome) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newDDLRun(t, 1, setUp)
 		err := r.run(r.one, first)
 		if err != nil {
@@ -236,7 +236,7 @@ func checkOverlaps(t *testing.T, setUp, first, second string) {
 			continue
 		}
 		for _, count := range []int{1, 3} {
-			nodetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				r := newDDLRun(t, count, setUp)
 				errFirst, errSecond := overlap.run(r, first, second)
 				allowed := slices.Clone(orders)
@@ -266,7 +266,7 @@ func TestATransactionDoesNotConflictWithItsOwnSchemasAndRoles(t *testing.T) {
 		"GRANT SELECT ON s.t TO r; DROP OWNED BY r; DROP ROLE r",
 		"REASSIGN OWNED BY r TO eau2; DROP ROLE r",
 	} {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			r := newDDLRun(t, 1,
 				"CREATE ROLE r; CREATE SCHEMA s; CREATE TABLE s.t (a INT); CREATE TABLE u (a INT); ALTER TABLE u OWNER TO r")
 			if err := r.run(r.one, "BEGIN;"+script+";COMMIT"); err != nil {
@@ -277,7 +277,7 @@ func TestATransactionDoesNotConflictWithItsOwnSchemasAndRoles(t *testing.T) {
 }
 
 func TestARollbackToASavepointTakesBackItsGuards(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newDDLRun(t, 1, "CREATE SCHEMA s")
 		RunAll(t, r.one, "BEGIN", "CREATE TABLE t (a INT)", "SAVEPOINT p", "CREATE TABLE s.t (a INT)", "ROLLBACK TO p")
 		RunAll(t, r.other, "DROP SCHEMA s")
@@ -289,7 +289,7 @@ func TestARollbackToASavepointTakesBackItsGuards(t *testing.T) {
 func TestASchemaWithoutAMarkerHasGuards(t *testing.T) {
 	for _, change := range []string{"DROP SCHEMA s CASCADE", "ALTER SCHEMA s RENAME TO n"} {
 		for _, order := range [][2]string{{change, "CREATE TABLE s.d (a INT)"}, {"CREATE TABLE s.d (a INT)", change}} {
-			nodetest.Bubble(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				r := newDDLRun(t, 1, "SELECT 1")
 				if err := startWriter(t.Context(), r.nodes[0], Name("s", "t"))(); err != nil {
 					t.Fatal(err)
@@ -315,7 +315,7 @@ func startWriter(ctx context.Context, e *Engine, name string) (commit func() err
 
 func TestAWriterOfAProgramFailsIfItsSchemaIsDropped(t *testing.T) {
 	for _, count := range []int{1, 3} {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			r := newDDLRun(t, count, "CREATE SCHEMA s")
 			commit := startWriter(t.Context(), r.nodes[0], Name("s", "t"))
 			RunAll(t, r.other, "DROP SCHEMA s")
@@ -328,7 +328,7 @@ func TestAWriterOfAProgramFailsIfItsSchemaIsDropped(t *testing.T) {
 }
 
 func TestCreateInASchemaAndForARoleNeedsNoMajority(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		nodes, mesh := OpenMesh(t, 3, 3, Options{})
 		c := NewConn(nodes[0])
 		RunAll(t, c, "CREATE SCHEMA s", "CREATE ROLE r SUPERUSER", "SET ROLE r")

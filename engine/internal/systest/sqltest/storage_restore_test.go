@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
@@ -17,7 +18,6 @@ import (
 	"github.com/eau2db/eau2/engine/remote"
 	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/tables/names"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
@@ -252,7 +252,7 @@ func TestAnInterruptedRestoreLeavesNothing(t *testing.T) {
 }
 
 func TestARestartedNodeDropsItsTemporaryTables(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		dir, mesh := t.TempDir(), cluster.NewMesh()
 		start := func(name, dir string) *Engine {
 			e := OpenEngine(t, Options{Dir: dir})

@@ -9,7 +9,6 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 func TestRetentionKeepsFreshRowsInAnyZone(t *testing.T) {
@@ -22,7 +21,7 @@ func TestRetentionKeepsFreshRowsInAnyZone(t *testing.T) {
 		{"Asia/Tokyo", "TIMESTAMP) WITH (", "12 HOUR"},
 		{"UTC", "DATE) WITH (", "1 DAY"},
 	} {
-		nodetest.Bubble(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			time.Sleep(12 * time.Hour) // until noon in UTC
 			o := Options{Dir: t.TempDir(), Dialect: "duckdb"}
 			e := OpenEngine(t, o)
@@ -99,7 +98,7 @@ func TestReplacingWarnsOfLostRetention(t *testing.T) {
 }
 
 func TestExpiryIsLoggedAndCounted(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
 		logger := slog.New(slog.NewTextHandler(&log, nil))
 		e := OpenEngine(t, Options{Logger: logger})

@@ -16,11 +16,10 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 func TestRetentionDeletesOldRows(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		dir, copied := t.TempDir(), filepath.Join(t.TempDir(), "copy")
 		e := OpenEngine(t, Options{Dir: dir})
 		after := func(d time.Duration, want string) {
@@ -67,7 +66,7 @@ func TestRetentionDeletesOldRows(t *testing.T) {
 }
 
 func TestRetentionGoesOnUnderAnotherLeader(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		nodes, mesh := OpenMesh(t, 3, 2, Options{})
 		leader := slices.IndexFunc(nodes, func(e *Engine) bool { return Core(e).Node.LogStatus().Role == cluster.RoleLeader })
 		e := nodes[(leader+1)%3]
@@ -96,7 +95,7 @@ func (n slowPeers) Fetch(ctx context.Context, node, kind string, request []byte,
 }
 
 func TestNothingExpiresByOneClock(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		mesh := cluster.NewMesh()
 		var e *Engine
 		for _, name := range []string{"a", "b", "c"} {
