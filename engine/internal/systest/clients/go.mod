@@ -3,7 +3,7 @@ module github.com/eau2db/eau2/engine/internal/systest/clients
 go 1.27.0
 
 require (
-	github.com/apache/arrow-adbc/go/adbc v1.12.0
+	github.com/apache/arrow-adbc/go/adbc v1.12.0 // the module of 1.13 has no driver for Flight SQL
 	github.com/apache/arrow-go/v18 v18.9.0
 	github.com/eau2db/eau2 v0.0.0
 	github.com/golang-migrate/migrate/v4 v4.20.1
