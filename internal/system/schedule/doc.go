@@ -33,8 +33,9 @@
 // The rule has three parts. The quota of a user is shared in the same way.
 //
 //  1. A job gets at once a third of what the others leave of the shared third of the budget.
-//  2. For more it waits until it owns the budget: the oldest first, each for at most a second. After
-//     that it keeps what it has, takes what is free, and holds up nobody (budget.go).
+//  2. For more it waits until it owns the budget: the oldest first, each while it grows, and for at
+//     most a second. After that it keeps what it has, takes what is free, and holds up nobody
+//     (budget.go).
 //  3. If too little is free, it waits for jobs that will end soon, and then spills, overdraws the
 //     budget, or waits on; of several that wait so, the youngest restarts (shortage.go).
 //

@@ -27,6 +27,7 @@ type Job struct {
 	plans    int // the calls of BeginPlan that have no EndPlan yet
 	claims   [2]claim
 	reserved int64         // bytes that were granted
+	granted  time.Duration // cpu at the last grant
 	trimmed  time.Duration // see trimReservation
 	requests []*request    // of the goroutines that wait for memory
 	stalled  bool

@@ -77,6 +77,30 @@ func TestJobsThatFitTogetherOverlap(t *testing.T) {
 	})
 }
 
+func TestAnOwnerHoldsUpOthersOnlyWhileItGrows(t *testing.T) {
+	for _, c := range []struct {
+		growth      int64
+		least, most time.Duration
+	}{{0, stallPeriod, 2 * stallPeriod}, {50, ownedTime, ownedTime + stallPeriod}} {
+		simulate(t, 2, func(ctx context.Context, m *machine) {
+			m.start(ctx, 1, func(ctx context.Context, j *Job) {
+				_ = runPlan(ctx, j, 300, func() {
+					for range 15 {
+						m.compute(ctx, 100*time.Millisecond)
+						_ = j.Acquire(ctx, c.growth, Fail, func() bool { return true })
+						j.Use(c.growth)
+						defer j.Use(-c.growth)
+					}
+				})
+			})
+			synctest.Wait()
+			if waited := waitTime(m.startPlan(ctx, 1, 300, time.Millisecond)); waited < c.least || waited > c.most {
+				t.Errorf("the wait for an owner that grows in steps of %d bytes takes %v", c.growth, waited)
+			}
+		})
+	}
+}
+
 func TestJobsThatLackMemoryHoldUpNoSmallerOne(t *testing.T) {
 	simulate(t, 2, func(ctx context.Context, m *machine) {
 		m.startPlan(ctx, 1, 1000, time.Hour)

@@ -35,6 +35,7 @@ func (s *Scheduler) findStalls() {
 			if len(j.requests) == 0 && j.checked {
 				j.stalled = j.activeTime()-j.activity < minActivity
 			}
+			j.endUnusedOwnership(now)
 		}
 		j.trimReservation(now)
 		hasOwned := j.claims[0].ownedUntil != 0 || j.claims[1].ownedUntil != 0
@@ -44,6 +45,20 @@ func (s *Scheduler) findStalls() {
 	s.decideRequests()
 	if goesOn || s.requests > 0 {
 		s.startMonitor()
+	}
+}
+
+// endUnusedOwnership ends the time for which j can own its budgets, if it has stopped growing, as a
+// join does after its build. That is so once it has had half of the threads for a stallPeriod
+// without asking for more.
+func (j *Job) endUnusedOwnership(now time.Duration) {
+	if len(j.requests) > 0 || j.cpu-j.granted < stallPeriod*time.Duration(j.scheduler.threads)/2 {
+		return
+	}
+	for _, b := range j.budgets() {
+		if b.owner == j {
+			j.claims[b.index].ownedUntil = now
+		}
 	}
 }
 
