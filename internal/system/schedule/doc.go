@@ -41,7 +41,7 @@
 //
 // This package only decides who waits; package exec enforces the limits.
 //
-// Ownership also ends with the plan, which in a cluster is a stage. For the rest of its second, a
+// Ownership also ends with the plan, which in a cluster is a stage. For the rest of that time, a
 // job that keeps much memory between stages holds up only younger jobs, and all nodes have the same
 // order, that of the [Ticket]. Every other owner is a job with locks, if one waits. A job that
 // has waited four times as long as those that have its memory have run holds up younger ones, too.

@@ -26,8 +26,8 @@ type Job struct {
 	began    time.Duration
 	plans    int // the calls of BeginPlan that have no EndPlan yet
 	claims   [2]claim
-	reserved int64         // bytes that were granted
-	granted  time.Duration // cpu at the last grant
+	reserved int64 // bytes that were granted
+	grown    growth
 	trimmed  time.Duration // see trimReservation
 	requests []*request    // of the goroutines that wait for memory
 	stalled  bool

@@ -175,7 +175,7 @@ func (j *Job) grant(bytes, wish int64, large []*budget, now time.Duration) {
 	}
 	j.setReserved(max(j.reserved, bytes, min(wish, room[0], room[1])))
 	j.peak.Store(max(j.peak.Load(), bytes))
-	j.granted = j.cpu
+	j.noteGrowth()
 }
 
 // BeginPlan waits until a plan may start. EndPlan must follow, also after an error.

@@ -79,12 +79,18 @@ func TestJobsThatFitTogetherOverlap(t *testing.T) {
 
 func TestAnOwnerHoldsUpOthersOnlyWhileItGrows(t *testing.T) {
 	for _, c := range []struct {
-		growth      int64
-		least, most time.Duration
-	}{{0, stallPeriod, 2 * stallPeriod}, {50, ownedTime, ownedTime + stallPeriod}} {
+		name             string
+		reserved, growth int64
+		least, most      time.Duration
+	}{
+		{"has stopped growing", 0, 0, stallPeriod, 2 * stallPeriod},
+		{"asks for more", 0, 50, ownedTime, ownedTime + stallPeriod},
+		{"grows within its reservation", 800, 50, ownedTime, ownedTime + stallPeriod},
+	} {
 		simulate(t, 2, func(ctx context.Context, m *machine) {
 			m.start(ctx, 1, func(ctx context.Context, j *Job) {
 				_ = runPlan(ctx, j, 300, func() {
+					_ = j.Acquire(ctx, c.reserved, Fail, func() bool { return true })
 					for range 15 {
 						m.compute(ctx, 100*time.Millisecond)
 						_ = j.Acquire(ctx, c.growth, Fail, func() bool { return true })
@@ -95,10 +101,26 @@ func TestAnOwnerHoldsUpOthersOnlyWhileItGrows(t *testing.T) {
 			})
 			synctest.Wait()
 			if waited := waitTime(m.startPlan(ctx, 1, 300, time.Millisecond)); waited < c.least || waited > c.most {
-				t.Errorf("the wait for an owner that grows in steps of %d bytes takes %v", c.growth, waited)
+				t.Errorf("the wait for an owner that %s takes %v", c.name, waited)
 			}
 		})
 	}
+}
+
+func TestTheTimeThatAnOwnerRanAloneDoesNotEndItsOwnership(t *testing.T) {
+	simulate(t, 2, func(ctx context.Context, m *machine) {
+		m.start(ctx, 1, func(ctx context.Context, j *Job) {
+			_ = runPlan(ctx, j, 600, func() {
+				m.compute(ctx, 460*time.Millisecond)
+				_ = j.Acquire(ctx, 100, Fail, func() bool { return true })
+				m.compute(ctx, time.Second)
+			})
+		})
+		time.Sleep(480 * time.Millisecond)
+		if waited := waitTime(m.startPlan(ctx, 1, 300, time.Millisecond)); waited < stallPeriod {
+			t.Errorf("the ownership ends %v after the second job has begun", waited)
+		}
+	})
 }
 
 func TestJobsThatLackMemoryHoldUpNoSmallerOne(t *testing.T) {

@@ -90,7 +90,7 @@ func (s *Scheduler) Begin(ctx context.Context, t Ticket, quota int64) (context.C
 		ctx = context.WithValue(ctx, jobKey{}, j)
 	}
 	j.parts++
-	j.cpu = max(j.cpu, t.CPU)
+	j.addUnseenCPU(max(t.CPU-j.cpu, 0))
 	if t.HasLocks {
 		j.NoteLocks()
 	}
@@ -135,7 +135,7 @@ func (s *Scheduler) noteArrival(now time.Duration) {
 	case len(s.memory.jobs) > 0:
 		if !s.shared.Swap(true) {
 			first := s.memory.jobs[0]
-			first.cpu += now - first.since // it has not been timed
+			first.addUnseenCPU(now - first.since) // it has not been timed
 		}
 		s.overlapped = now
 	case now-s.overlapped > sharedTime:

@@ -48,11 +48,28 @@ func (s *Scheduler) findStalls() {
 	}
 }
 
+// growth is the state of a job when it was last seen to grow.
+type growth struct {
+	cpu  time.Duration
+	used int64
+}
+
+func (j *Job) noteGrowth() { j.grown = growth{j.cpu, j.used.Load()} }
+
+// addUnseenCPU counts time that j has had alone or on another node. It may have grown all along.
+func (j *Job) addUnseenCPU(d time.Duration) {
+	j.cpu += d
+	j.grown.cpu += d
+}
+
 // endUnusedOwnership ends the time for which j can own its budgets, if it has stopped growing, as a
-// join does after its build. That is so once it has had half of the threads for a stallPeriod
-// without asking for more.
+// join does after its build. That is so once it has had a quarter of the threads for a stallPeriod
+// without asking for more, or using an eighth more.
 func (j *Job) endUnusedOwnership(now time.Duration) {
-	if len(j.requests) > 0 || j.cpu-j.granted < stallPeriod*time.Duration(j.scheduler.threads)/2 {
+	if j.used.Load() > j.grown.used+j.grown.used/8 {
+		j.noteGrowth()
+	}
+	if len(j.requests) > 0 || j.cpu-j.grown.cpu < stallPeriod*time.Duration(j.scheduler.threads)/4 {
 		return
 	}
 	for _, b := range j.budgets() {
