@@ -15,7 +15,8 @@ type outer struct {
 	first plan.Node // the rows before any subquery
 	rows  plan.Node
 	known []joinedSubquery
-	used  plan.Node // the rows of the last domain that decorrelate has made of first
+	uses  []subqueryUse // see noteUses
+	used  plan.Node     // the rows of the last domain that decorrelate has made of first
 }
 
 // joinedSubquery has the value of a subquery for the rows that pass a guard.
@@ -28,32 +29,29 @@ type joinedSubquery struct {
 func (u *unnester) outer(rows plan.Node) *outer { return &outer{unnester: u, first: rows, rows: rows} }
 
 // replace replaces the correlated subqueries in e by columns of o.rows.
-func (o *outer) replace(e plan.Expr) plan.Expr { return o.replaceUnder(e, nil) }
+func (o *outer) replace(e plan.Expr) plan.Expr { return subqueryMapper(o.valueOf).apply(e, nil) }
 
-// replaceUnder is replace for an expression that only the rows that pass g need.
-func (o *outer) replaceUnder(e plan.Expr, g guard) plan.Expr {
-	if c, ok := e.(*plan.Case); ok {
-		if !hasCorrelated(c) {
-			return c
-		}
-		return o.replaceInCase(c, g)
-	}
-	if l, ok := e.(*plan.Logic); ok && hasCorrelated(l) {
-		return o.replaceInLogic(l, g)
-	}
-	e, _ = plan.MapChildren(e, func(x plan.Expr) (plan.Expr, error) { return o.replaceUnder(x, g), nil })
-	s, ok := e.(*plan.Subquery)
-	if !ok || !s.Nested() {
-		return e
-	}
+// valueOf returns the value of s for the rows that pass g, and joins s unless that has been done.
+func (o *outer) valueOf(s *plan.Subquery, g guard) plan.Expr {
 	for _, k := range o.known {
-		if k.guard.covers(g) && plan.Equal(k.of, s) && (k.of.Plan == s.Plan || !variesWithin(s.Plan)) {
+		if k.guard.covers(g) && isSameSubquery(k.of, s) {
 			return k.value
 		}
 	}
+	all, isShared := o.guardOfAllUses(s)
+	if isShared {
+		g = all
+	}
 	k := o.joinSubquery(s, g)
+	if isShared {
+		k.guard = nil // it covers each use
+	}
 	o.known = append(o.known, k)
 	return k.value
+}
+
+func isSameSubquery(a, b *plan.Subquery) bool {
+	return plan.Equal(a, b) && (a.Plan == b.Plan || !variesWithin(b.Plan))
 }
 
 // joinSubquery adds the value of s to o.rows, at least for the rows that pass g.

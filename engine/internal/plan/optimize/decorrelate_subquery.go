@@ -118,6 +118,7 @@ func (u *unnester) node(n plan.Node) plan.Node {
 		numbered.RestoresOrder = true
 		o.rows = numbered
 	}
+	o.noteUses(plan.Exprs(n))
 	n = plan.MapExprs(n, o.replace)
 	if keepsOrder {
 		o.rows = &plan.Sort{Input: o.rows, Keys: []plan.SortKey{{Expr: plan.ColumnsOf(o.rows)[width]}}, Limit: -1}
@@ -185,6 +186,7 @@ func (u *unnester) filter(n *plan.Filter) plan.Node {
 		}
 	}
 	o := u.outer(filter(n.Input, plain))
+	o.noteUses(rest)
 	for _, c := range rest {
 		kind, x := plan.Semi, c
 		if not, ok := c.(*plan.Not); ok {

@@ -201,6 +201,40 @@ func TestAnOrOfThreeTablesIsTestedBeforeRowsMultiply(t *testing.T) {
 	}
 }
 
+// The subquery fails for field 7, and the one without MAX also for the several rows of field 8.
+func TestASubqueryUnderSeveralConditionsIsJoinedOnce(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{})
+	RunAll(t, e, "SET dialect = duckdb", "CREATE TABLE field AS SELECT i AS id FROM range(100) r(i)",
+		"CREATE TABLE answer AS SELECT id AS field, IF(id = 7, 'blue', (id * 2)::TEXT) AS value FROM field",
+		"INSERT INTO answer VALUES (8, '16')")
+	var pairs []string
+	for id := 10; id < 70; id++ { // each second one matches
+		pairs = append(pairs, fmt.Sprintf("(%d, %d)", id, 2*id+id%2))
+	}
+	for _, value := range []string{"max(value::INTEGER)", "value::INTEGER"} {
+		with := strings.NewReplacer("$s", "(SELECT "+value+" FROM answer WHERE field = f.id)",
+			"$pairs", "("+strings.Join(pairs, ", ")+")")
+		for rest, want := range map[string]string{
+			"count(*) FROM field f WHERE id > 8 AND (id, $s) NOT IN $pairs":                  "61",
+			"count(*) FROM field f WHERE (id, $s) NOT IN ((1, 2), (2, 5), (3, 6))":           "98",
+			"count(*) FROM field f WHERE (id, $s) IN ((1, 2), (2, 5), (3, 6))":               "2",
+			"sum(CASE WHEN id = 1 THEN $s WHEN id = 2 THEN 10 * $s END) FROM field f":        "42",
+			"sum(IF(id = 1, $s, 0)) + sum(IF(id = 2, $s, 0)) FROM field f":                   "6",
+			"sum(CASE WHEN id IN (7, 8) OR $s > 4 THEN 0 ELSE $s END) FROM field f":          "6",
+			"sum(CASE WHEN id < 3 AND $s = 2 THEN 100 WHEN id < 5 THEN $s END) FROM field f": "118",
+		} {
+			query := with.Replace("SELECT " + rest)
+			Expect(t, e, query+" => "+want)
+			if shown := Text(t, e, "EXPLAIN "+query, false); strings.Count(shown, "Scan answer") != 1 {
+				t.Errorf("%.200s reads answer %d times", query, strings.Count(shown, "Scan answer"))
+			}
+		}
+	}
+	Expect(t, e, "SELECT count(*) FROM field f WHERE (id, (SELECT max(value::INTEGER) FROM answer WHERE field = f.id)) "+
+		"NOT IN ((1, 2), (7, 14)) => error: blue")
+}
+
 func TestMoreTablesThanARegionHoldsNeedNoCrossJoin(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{})
