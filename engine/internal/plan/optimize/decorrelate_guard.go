@@ -3,7 +3,6 @@ package optimize
 import (
 	"slices"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
@@ -97,61 +96,6 @@ func (m subqueryMapper) applyToLogic(e *plan.Logic, g guard) plan.Expr {
 
 // maxGuards limits the operands of a long AND or OR that guard a subquery.
 const maxGuards = 16
-
-// subqueryUse is a place of a subquery in an expression. Its guard may have subqueries.
-type subqueryUse struct {
-	of    *plan.Subquery
-	guard guard
-}
-
-// noteUses finds the subqueries of all expressions that o.replace will get, for guardOfAllUses.
-func (o *outer) noteUses(exprs []plan.Expr) {
-	var note subqueryMapper = func(s *plan.Subquery, g guard) plan.Expr {
-		o.uses = append(o.uses, subqueryUse{s, g})
-		return s
-	}
-	// With such a subquery, a guard would lose a condition that it keeps with the subquery's value.
-	isNoticed := func(u subqueryUse) bool { return plan.VariesPerRow(u.of) || plan.CallsUser(u.of) }
-	for _, e := range exprs {
-		note.apply(e, nil)
-	}
-	if slices.ContainsFunc(o.uses, isNoticed) {
-		o.uses = nil
-	}
-}
-
-// guardOfAllUses returns a guard for the rows that reach any use of s, so that one join serves them
-// all: (a, s) IN (…) has a use for each tuple. It returns false if the first use covers the others,
-// or if a guard needs another subquery.
-//
-// Where a guard has s itself, NULL will do. Its value matters only to rows that have reached an
-// earlier use.
-func (o *outer) guardOfAllUses(s *plan.Subquery) (guard, bool) {
-	var guards []guard
-	for _, u := range o.uses {
-		isCovered := func(g guard) bool { return g.covers(u.guard) }
-		if isSameSubquery(u.of, s) && !slices.ContainsFunc(guards, isCovered) {
-			guards = append(guards, u.guard)
-		}
-	}
-	if len(guards) < 2 {
-		return nil, false
-	}
-	ways := make([]plan.Expr, len(guards))
-	for i, g := range guards {
-		if len(g) == 0 {
-			return nil, true
-		}
-		ways[i] = plan.Rewrite(plan.And(g...), func(e plan.Expr) plan.Expr {
-			if q, ok := e.(*plan.Subquery); ok && isSameSubquery(q, s) {
-				return &plan.Const{Value: column.Null(s.Type())}
-			}
-			return e
-		})
-	}
-	reaches := plan.Or(ways...)
-	return guard{reaches}, !hasCorrelated(reaches)
-}
 
 // withGuardedArgs returns s with NULLs as the arguments of the rows that g excludes, if it may
 // reject their values. Otherwise it returns s.

@@ -15,8 +15,9 @@ type outer struct {
 	first plan.Node // the rows before any subquery
 	rows  plan.Node
 	known []joinedSubquery
-	uses  []subqueryUse // see noteUses
-	used  plan.Node     // the rows of the last domain that decorrelate has made of first
+	used  plan.Node // the rows of the last domain that decorrelate has made of first
+
+	shared map[*plan.Subquery]*sharedSubquery // of the expressions that are being replaced
 }
 
 // joinedSubquery has the value of a subquery for the rows that pass a guard.
@@ -38,16 +39,19 @@ func (o *outer) valueOf(s *plan.Subquery, g guard) plan.Expr {
 			return k.value
 		}
 	}
-	all, isShared := o.guardOfAllUses(s)
-	if isShared {
-		g = all
+	join := func(g guard) plan.Expr {
+		k := o.joinSubquery(s, g)
+		o.known = append(o.known, k)
+		return k.value
 	}
-	k := o.joinSubquery(s, g)
-	if isShared {
-		k.guard = nil // it covers each use
+	shared := o.shared[s]
+	if shared == nil {
+		return join(g)
 	}
-	o.known = append(o.known, k)
-	return k.value
+	if shared.value == nil {
+		shared.value = join(shared.guard)
+	}
+	return shared.value
 }
 
 func isSameSubquery(a, b *plan.Subquery) bool {

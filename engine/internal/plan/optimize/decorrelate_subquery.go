@@ -118,7 +118,7 @@ func (u *unnester) node(n plan.Node) plan.Node {
 		numbered.RestoresOrder = true
 		o.rows = numbered
 	}
-	o.noteUses(plan.Exprs(n))
+	o.shared = sharedSubqueries(plan.Exprs(n))
 	n = plan.MapExprs(n, o.replace)
 	if keepsOrder {
 		o.rows = &plan.Sort{Input: o.rows, Keys: []plan.SortKey{{Expr: plan.ColumnsOf(o.rows)[width]}}, Limit: -1}
@@ -186,19 +186,36 @@ func (u *unnester) filter(n *plan.Filter) plan.Node {
 		}
 	}
 	o := u.outer(filter(n.Input, plain))
-	o.noteUses(rest)
-	for _, c := range rest {
-		kind, x := plan.Semi, c
-		if not, ok := c.(*plan.Not); ok {
-			kind, x = plan.Anti, not.X
-		}
-		if s, ok := x.(*plan.Subquery); ok && s.Nested() && s.Kind != plan.Scalar {
+	for len(rest) > 0 {
+		if kind, s := asSemiJoin(rest[0]); s != nil {
+			o.shared, rest = nil, rest[1:]
 			o.semiJoin(kind, s)
-		} else {
+			continue
+		}
+		// No join is shared across a semi join, which may drop the rows for which it would fail.
+		end := slices.IndexFunc(rest, func(c plan.Expr) bool { _, s := asSemiJoin(c); return s != nil })
+		if end < 0 {
+			end = len(rest)
+		}
+		o.shared = sharedSubqueries(rest[:end])
+		for _, c := range rest[:end] {
 			conds = append(conds, o.replace(c))
 		}
+		rest = rest[end:]
 	}
 	return firstColumns(filter(o.rows, conds), plan.WidthOf(n))
+}
+
+// asSemiJoin returns the subquery of a condition such as EXISTS or NOT IN, or nil.
+func asSemiJoin(cond plan.Expr) (plan.JoinKind, *plan.Subquery) {
+	kind := plan.Semi
+	if not, ok := cond.(*plan.Not); ok {
+		kind, cond = plan.Anti, not.X
+	}
+	if s, ok := cond.(*plan.Subquery); ok && s.Nested() && s.Kind != plan.Scalar {
+		return kind, s
+	}
+	return kind, nil
 }
 
 // join unnests the subqueries in the condition of n. Unless the join is inner, the side that a

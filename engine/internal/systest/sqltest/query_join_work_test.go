@@ -233,6 +233,22 @@ func TestASubqueryUnderSeveralConditionsIsJoinedOnce(t *testing.T) {
 	}
 	Expect(t, e, "SELECT count(*) FROM field f WHERE (id, (SELECT max(value::INTEGER) FROM answer WHERE field = f.id)) "+
 		"NOT IN ((1, 2), (7, 14)) => error: blue")
+
+	RunAll(t, e, "CREATE TABLE u AS FROM (VALUES (8, NULL, '1'), (9, 0, 'x')) v(id, a, t)")
+	const value = "(SELECT value::INTEGER FROM answer WHERE field = f.id)"
+	for _, query := range []string{
+		// EXISTS protects the second use.
+		"SELECT count(*) FROM field f WHERE (id <> 1 OR $s > 0) " +
+			"AND EXISTS (SELECT 1 FROM field g WHERE g.id = f.id AND g.id > 8) AND $s > 0 => 91",
+		// The third use equals the others once its own subquery is replaced.
+		"SELECT count_if(CASE WHEN id = 1 THEN id * 2 IN $s WHEN id = 2 THEN id * 2 IN $s WHEN id = 3 THEN " +
+			"(SELECT f.id FROM (SELECT count(*) FROM answer) c) * 2 IN $s END) FROM field f WHERE id < 4 => 3",
+		// One condition fails for a row, and the other is NULL for another.
+		"SELECT count(*) FROM u f WHERE CASE WHEN a = 1 THEN $s > 0 ELSE t <> 'x' END " +
+			"AND CASE WHEN t::INTEGER = 5 THEN $s > 0 ELSE true END => 1",
+	} {
+		Expect(t, e, strings.ReplaceAll(query, "$s", value))
+	}
 }
 
 func TestMoreTablesThanARegionHoldsNeedNoCrossJoin(t *testing.T) {

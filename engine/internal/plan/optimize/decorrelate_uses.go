@@ -1,0 +1,82 @@
+package optimize
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// sharedSubquery is a subquery that is used under several guards, as in (a, s) IN (…), which has a
+// use for each tuple. One join serves them all.
+type sharedSubquery struct {
+	of     *plan.Subquery
+	guards []guard   // of the uses; they may have subqueries
+	guard  guard     // for the rows that reach any use
+	value  plan.Expr // nil until the subquery is joined
+}
+
+// maxSharedGuards limits the uses of a sharedSubquery, since each guard of a long CASE is long.
+const maxSharedGuards = 64
+
+// sharedSubqueries returns the shared subqueries of exprs, by their uses.
+func sharedSubqueries(exprs []plan.Expr) map[*plan.Subquery]*sharedSubquery {
+	var all []*sharedSubquery
+	byUse := map[*plan.Subquery]*sharedSubquery{}
+	var note subqueryMapper = func(s *plan.Subquery, g guard) plan.Expr {
+		i := slices.IndexFunc(all, func(other *sharedSubquery) bool { return isSameSubquery(other.of, s) })
+		if i < 0 {
+			i, all = len(all), append(all, &sharedSubquery{of: s})
+		}
+		byUse[s] = all[i]
+		all[i].add(g)
+		return s
+	}
+	for _, e := range exprs {
+		note.apply(e, nil)
+	}
+	for _, s := range all {
+		if plan.VariesPerRow(s.of) || plan.CallsUser(s.of) {
+			return nil // a guard has lost a condition that it keeps with the value of s
+		}
+	}
+	canShare := map[*sharedSubquery]bool{}
+	for _, s := range all {
+		canShare[s] = s.mergeGuards()
+	}
+	maps.DeleteFunc(byUse, func(_ *plan.Subquery, s *sharedSubquery) bool { return !canShare[s] })
+	return byUse
+}
+
+func (s *sharedSubquery) add(g guard) {
+	covers := func(earlier guard) bool { return earlier.covers(g) }
+	if len(s.guards) <= maxSharedGuards && !slices.ContainsFunc(s.guards, covers) {
+		s.guards = append(s.guards, g)
+	}
+}
+
+// mergeGuards sets s.guard. It returns false if the first use covers the others, or if a guard
+// needs another subquery.
+//
+// Where a guard has s itself, NULL will do. Its value matters only to rows that have reached an
+// earlier use.
+func (s *sharedSubquery) mergeGuards() bool {
+	if len(s.guards) < 2 || len(s.guards) > maxSharedGuards {
+		return false
+	}
+	ways := make([]plan.Expr, len(s.guards))
+	for i, g := range s.guards {
+		if len(g) == 0 {
+			return true
+		}
+		ways[i] = plan.Rewrite(orFalse(plan.And(g...)), func(e plan.Expr) plan.Expr {
+			if q, ok := e.(*plan.Subquery); ok && isSameSubquery(q, s.of) {
+				return &plan.Const{Value: column.Null(q.Type())}
+			}
+			return e
+		})
+	}
+	s.guard = guard{plan.Or(ways...)}
+	return !hasCorrelated(s.guard[0])
+}
