@@ -4,6 +4,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -37,10 +38,18 @@ var intentions = []intention{
 		return isTiny && (c.addsWarning("read as 0") || c.addsWarning("stores 0") || c.addsWarning("rounded"))
 	}},
 	{"A quoted number of SoR that is out of range", func(l *load, c change) bool {
-		isKept := c.of == ofValues && c.before == "102, NULL" && strings.HasPrefix(c.now, "102, "+l.text+",")
-		isLenientInteger := !l.isStrict && strings.Contains(l.typ, "INT")
-		isQuotedSoR := l.format == "sor" && l.files[0].quotesAll
-		return isQuotedSoR && isLenientInteger && (isKept || c.dropsWarning("not "+l.typ))
+		if l.format != "sor" || !l.files[0].quotesAll || l.isStrict {
+			return false
+		}
+		wasNull := c.of == ofValues && c.before == "102, NULL"
+		if number, err := strconv.ParseFloat(l.text, 64); err == nil && strings.HasPrefix(l.typ, "DECIMAL") {
+			stored, _, _ := strings.Cut(strings.TrimPrefix(c.now, "102, "), ",")
+			kept, err := strconv.ParseFloat(stored, 64)
+			return wasNull && err == nil && kept == number || c.dropsWarning("not "+l.typ) ||
+				c.addsWarning("kept with the digits of a DOUBLE")
+		}
+		isKept := wasNull && strings.HasPrefix(c.now, "102, "+l.text+",")
+		return strings.Contains(l.typ, "INT") && (isKept || c.dropsWarning("not "+l.typ))
 	}},
 	{"stores what COPY stores, and has its warnings", func(_ *load, c change) bool { return c.isLikeCopy }},
 	{"names a bad value once", func(l *load, c change) bool {
