@@ -72,12 +72,16 @@ func (f localFolder) Put(ctx context.Context, name string, content []byte) error
 	}
 	_, err = out.Write(content)
 	if err = cmp.Or(err, out.Sync(), out.Close(), ctx.Err()); err == nil {
-		err = f.root.Rename(temp, name)
+		if err = f.root.Rename(temp, name); err == nil {
+			return nil
+		}
+		// Windows may not replace a file that is being read. Another backup may have just written it.
+		wanted := fileOf(content)
+		if has, _ := f.Has(ctx, name, wanted.size, wanted.hash); has {
+			err = nil
+		}
 	}
-	if err != nil {
-		return errors.Join(err, osfile.RemoveIn(f.root, temp))
-	}
-	return nil
+	return errors.Join(err, osfile.RemoveIn(f.root, temp))
 }
 
 func (f localFolder) Remove(ctx context.Context, name string) error {
