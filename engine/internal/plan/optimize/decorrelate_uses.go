@@ -17,9 +17,6 @@ type sharedSubquery struct {
 	value  plan.Expr // nil until the subquery is joined
 }
 
-// maxSharedGuards limits the uses of a sharedSubquery, since each guard of a long CASE is long.
-const maxSharedGuards = 64
-
 // sharedSubqueries returns the shared subqueries of exprs, by their uses.
 func sharedSubqueries(exprs []plan.Expr) map[*plan.Subquery]*sharedSubquery {
 	var all []*sharedSubquery
@@ -49,9 +46,9 @@ func sharedSubqueries(exprs []plan.Expr) map[*plan.Subquery]*sharedSubquery {
 	return byUse
 }
 
+// add notes a use. The uses that a guard covers follow it directly.
 func (s *sharedSubquery) add(g guard) {
-	covers := func(earlier guard) bool { return earlier.covers(g) }
-	if len(s.guards) <= maxSharedGuards && !slices.ContainsFunc(s.guards, covers) {
+	if len(s.guards) == 0 || !s.guards[len(s.guards)-1].covers(g) {
 		s.guards = append(s.guards, g)
 	}
 }
@@ -62,21 +59,36 @@ func (s *sharedSubquery) add(g guard) {
 // Where a guard has s itself, NULL will do. Its value matters only to rows that have reached an
 // earlier use.
 func (s *sharedSubquery) mergeGuards() bool {
-	if len(s.guards) < 2 || len(s.guards) > maxSharedGuards {
+	if len(s.guards) < 2 {
 		return false
 	}
-	ways := make([]plan.Expr, len(s.guards))
-	for i, g := range s.guards {
-		if len(g) == 0 {
-			return true
+	withoutItself := func(e plan.Expr) plan.Expr {
+		if q, ok := e.(*plan.Subquery); ok && isSameSubquery(q, s.of) {
+			return &plan.Const{Value: column.Null(q.Type())}
 		}
-		ways[i] = plan.Rewrite(orFalse(plan.And(g...)), func(e plan.Expr) plan.Expr {
-			if q, ok := e.(*plan.Subquery); ok && isSameSubquery(q, s.of) {
-				return &plan.Const{Value: column.Null(q.Type())}
-			}
-			return e
-		})
+		return e
 	}
-	s.guard = guard{plan.Or(ways...)}
-	return !hasCorrelated(s.guard[0])
+	for _, cond := range anyGuard(s.guards) {
+		s.guard = append(s.guard, plan.Rewrite(cond, withoutItself))
+	}
+	return !slices.ContainsFunc(s.guard, hasCorrelated)
+}
+
+// anyGuard returns a guard for the rows that pass one of guards. Neighbours begin with the same
+// conditions, and each half has these only once. So the n branches of a CASE need n log n
+// conditions, which are nested log n deep.
+func anyGuard(guards []guard) guard {
+	if len(guards) == 1 {
+		return guards[0]
+	}
+	a, b := anyGuard(guards[:len(guards)/2]), anyGuard(guards[len(guards)/2:])
+	common := 0
+	for common < min(len(a), len(b)) && a[common] == b[common] {
+		common++
+	}
+	both := slices.Clip(a[:common])
+	if common == min(len(a), len(b)) {
+		return both
+	}
+	return append(both, plan.Or(orFalse(plan.And(a[common:]...)), orFalse(plan.And(b[common:]...))))
 }

@@ -212,6 +212,11 @@ func TestASubqueryUnderSeveralConditionsIsJoinedOnce(t *testing.T) {
 	for id := 10; id < 70; id++ { // each second one matches
 		pairs = append(pairs, fmt.Sprintf("(%d, %d)", id, 2*id+id%2))
 	}
+	var branches []string
+	for id := 9; id < 309; id++ {
+		branches = append(branches, fmt.Sprintf("WHEN id = %d THEN $s + %d", id, id%2))
+	}
+	longCase := "CASE " + strings.Join(branches, " ") + " END"
 	for _, value := range []string{"max(value::INTEGER)", "value::INTEGER"} {
 		with := strings.NewReplacer("$s", "(SELECT "+value+" FROM answer WHERE field = f.id)",
 			"$pairs", "("+strings.Join(pairs, ", ")+")")
@@ -223,6 +228,7 @@ func TestASubqueryUnderSeveralConditionsIsJoinedOnce(t *testing.T) {
 			"sum(IF(id = 1, $s, 0)) + sum(IF(id = 2, $s, 0)) FROM field f":                   "6",
 			"sum(CASE WHEN id IN (7, 8) OR $s > 4 THEN 0 ELSE $s END) FROM field f":          "6",
 			"sum(CASE WHEN id < 3 AND $s = 2 THEN 100 WHEN id < 5 THEN $s END) FROM field f": "118",
+			"sum(" + longCase + ") FROM field f":                                             "9874",
 		} {
 			query := with.Replace("SELECT " + rest)
 			Expect(t, e, query+" => "+want)
