@@ -94,10 +94,20 @@ func (w *worker) castQueued(j int, set func(row int, v column.Value)) {
 		} else if c.Misfit {
 			w.nullMismatch(j, q.rows[i])
 		} else if c.Effect != "" {
-			w.noteChange(j, c.Effect, cmp.Or(c.Example, q.texts[i]))
+			text, quoted := w.field(j, q.rows[i])
+			w.noteCast(j, c, q.texts[i], text, quoted)
 		}
 		set(q.rows[i], c.Value)
 	}
+}
+
+// noteCast counts a value of column j that the cast of text has changed. The text of a number was
+// made of its value, so the example is the field as it is written.
+func (w *worker) noteCast(j int, c readoptions.Converted, text string, field []byte, quoted bool) {
+	if w.types[j] != column.String {
+		text = w.castText(field, quoted)
+	}
+	w.noteChange(j, c.Effect, cmp.Or(c.Example, text))
 }
 
 // castInts completes an INT column that has a Converter.
@@ -174,6 +184,7 @@ func (w *worker) castValue(j int, text []byte, quoted bool) (column.Value, fit) 
 	if w.repair {
 		text = repaired(text)
 	}
+	field, isQuoted := text, quoted
 	text, quoted = w.plainNumber(j, text, quoted)
 	v, fit := w.value(j, text, quoted)
 	if quoted && w.hasJSONValues(j) && !w.holdsNested(text) {
@@ -202,7 +213,7 @@ func (w *worker) castValue(j int, text []byte, quoted bool) (column.Value, fit) 
 		return c.Value, misfits
 	}
 	if c.Effect != "" {
-		w.noteChange(j, c.Effect, cmp.Or(c.Example, q.texts[0]))
+		w.noteCast(j, c, q.texts[0], field, isQuoted)
 	}
 	return c.Value, fits
 }

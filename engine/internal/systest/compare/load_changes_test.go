@@ -95,17 +95,12 @@ func (c change) agrees(now, other loaded) bool {
 	return c.of == ofValues || isAdded || c.dropsWarning("") && len(without(others, own)) == 0
 }
 
-var (
-	readerInAdvice = regexp.MustCompile(`read_\w+\(…, `)
-	// This warning names a string as it is written, but a number of a CSV file as it is stored.
-	exampleOfDouble = regexp.MustCompile(`"[^"]*" (kept with the digits of a DOUBLE)`)
-)
+var readerInAdvice = regexp.MustCompile(`read_\w+\(…, `)
 
 // withoutPlaces also writes the options in advice as for a COPY.
 func withoutPlaces(warnings ...string) (all []string) {
 	for _, w := range warnings {
 		w = readerInAdvice.ReplaceAllString(w, "WITH (")
-		w = exampleOfDouble.ReplaceAllString(w, "$1")
 		all = append(all, places.ReplaceAllString(w, ""))
 	}
 	return all

@@ -48,6 +48,22 @@ func TestAValueThatItsTableChangesHasItsLine(t *testing.T) {
 	}
 }
 
+func TestAWarningShowsANumberAsTheFileHasIt(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	// A row that is dropped makes the reader take the rows around it one by one.
+	const badRow, drop = "\n3,x", " (on_mismatch 'skip')"
+	for _, c := range []struct{ odd, nextRow, options, effect string }{
+		{"1.0050", "", "", "rounded"},
+		{"1005e-3", "", "", "rounded"},
+		{"1.0050", badRow, drop, "rounded"},
+		{"12345678901234567890.125", "", "", "kept with the digits of a DOUBLE"},
+	} {
+		RunAll(t, e, "CREATE OR REPLACE TABLE t (id INT, v DECIMAL(6, 2))")
+		file := writeWithOddLine(t, "1.25", c.odd+c.nextRow)
+		Expect(t, e, "COPY t FROM '"+file+"'"+c.options+` => warning: such as "`+c.odd+`" `+c.effect)
+	}
+}
+
 func TestMidnightKeepsTheOrderThatOtherTimesShow(t *testing.T) {
 	text := "v\n" + strings.Repeat("2024-01-05\n", 5) + "31/12/2023 10:00\n01/02/2024 00:00\n"
 	Expect(t, amongFiles(t, map[string]string{"f.csv": text}), `
