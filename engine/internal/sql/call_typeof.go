@@ -43,6 +43,8 @@ func nameInDuckDB(t sqltype.Type) string {
 		return structInDuckDB(t)
 	case t.IsUnknown():
 		return `"NULL"`
+	case t.IsCode(): // it may have fractions, and equals only the same text
+		return stringType.Definition().DuckDB
 	case t.IsEnum():
 		labels := t.Labels()
 		for i := range labels {
