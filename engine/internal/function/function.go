@@ -3,12 +3,9 @@ package function
 import (
 	"cmp"
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/internal/types/times"
 )
@@ -276,68 +273,6 @@ func (o *Overload) cost(types []column.Type, isNull []bool) (cost int, ok bool) 
 		}
 	}
 	return cost, true
-}
-
-// Mismatch returns an error that explains why no overload takes the types.
-func (f *Func) Mismatch(types []sqltype.Type, isNull []bool) error {
-	counts := false
-	for i := range f.Overloads {
-		counts = counts || f.Overloads[i].takes(len(types))
-	}
-	if !counts {
-		return sqlstate.Errorf(sqlstate.UndefinedFunction, "%s does not take %s: %s", f.Name, plural(len(types), "argument"), f.Usage)
-	}
-	names := make([]string, len(types))
-	var texts, numbers, dates bool
-	for i, t := range types {
-		names[i] = t.DisplayName()
-		if isNull != nil && isNull[i] {
-			names[i] = "NULL"
-			continue
-		}
-		texts, numbers = texts || t.Storage == column.String, numbers || t.Storage != column.String
-		dates = dates || t.Of.IsTime()
-	}
-	given := strings.Join(names, ", ")
-	if f.Class == "operator" && len(names) == 2 {
-		given = names[0] + " " + f.Name + " " + names[1]
-	} else {
-		given = f.Name + "(" + given + ")"
-	}
-	hint := ""
-	switch takes := f.takesText(); {
-	case dates && !takes:
-		hint = "; " + DateAsNumberHint
-	case texts && numbers:
-		hint = "; there is no conversion between STRING and numbers unless you write it: CAST(x AS BIGINT), CAST(x AS DOUBLE) or CAST(x AS STRING)"
-	case texts && !takes:
-		hint = "; turn text into numbers with CAST(x AS DOUBLE), or CAST(x AS BIGINT), which rounds"
-	case numbers && takes && f.Class == classDate && len(types) == 1:
-		hint = "; " + NumberAsDateHint
-	case numbers && takes:
-		hint = "; turn numbers into text with CAST(x AS STRING)"
-	}
-	return OverloadError(fmt.Sprintf("no %s: the arguments are %s%s", given, f.Usage, hint))
-}
-
-// DateAsNumberHint is the hint for a date or timestamp where a number is needed.
-const DateAsNumberHint = "YEAR(x) and EPOCH(x) turn a date into a number, and DATE_DIFF('day', a, b) counts days"
-
-// OverloadError says that no overload of a function takes the types of the arguments.
-type OverloadError string
-
-func (e OverloadError) Error() string { return string(e) }
-
-// SQLState returns PostgreSQL's code of the error.
-func (OverloadError) SQLState() string { return sqlstate.UndefinedFunction }
-
-func (f *Func) takesText() bool {
-	for i := range f.Overloads {
-		if slices.Contains(f.Overloads[i].Args, column.String) {
-			return true
-		}
-	}
-	return false
 }
 
 func plural(n int, noun string) string {

@@ -53,12 +53,12 @@ func NewAgg(a Agg) (Agg, error) {
 		}
 		switch {
 		case !ok && x.Type() == column.String:
-			return a, sqlstate.Errorf(sqlstate.UndefinedFunction,
-				"%s takes numbers, but %s is %s: use CAST(%s AS DOUBLE)", f.Name, x, TypeName(x), x)
+			return a, function.TypeErrorf(sqlstate.UndefinedFunction,
+				"%s takes numbers, but %s is %s: use CAST(%s AS DOUBLE)", f.Name, x, reportedType(x), x)
 		case !ok && f == aggregate.Ntile:
 			return a, fmt.Errorf("the n of %s must be an INT", f.Usage)
 		case !ok:
-			return a, fmt.Errorf("%s takes BOOL, but %s is %s", f.Name, x, TypeName(x))
+			return a, function.TypeErrorf("", "%s takes %s, but %s is %s", f.Name, BoolType, x, reportedType(x))
 		}
 		args[i] = Convert(x, t)
 	}

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -35,7 +34,7 @@ func ElementType(list Expr, beside sqltype.Type) sqltype.Type {
 // CheckList returns an error if x cannot be the list that f takes.
 func CheckList(f string, x Expr) error {
 	if t := TypeOf(x); !IsAlwaysNull(x) && (t.Storage != column.String || t.IsStruct() || t.IsMap() || t.Collation().Of != column.NoKind && !t.IsNested()) {
-		return sqlstate.Errorf(sqlstate.UndefinedFunction, "%s takes a list, but %s is %s", f, x, t.Brief())
+		return function.TypeErrorf(sqlstate.UndefinedFunction, "%s takes a list, but %s is %s", f, x, t)
 	}
 	return nil
 }
@@ -180,7 +179,7 @@ func (c *listCall) fromEntries() Expr {
 	if c.elem(0).IsUnknown() {
 		lists = []Expr{entries, entries}
 	} else if len(lists) != 2 {
-		c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "%s takes a list of structs with two members, not %s", c.f.Name, TypeOf(entries).Brief()))
+		c.check(nil, function.TypeErrorf(sqlstate.UndefinedFunction, "%s takes a list of structs with two members, not %s", c.f.Name, TypeOf(entries)))
 	}
 	return c.apply("MAP", lists...)
 }
@@ -216,14 +215,16 @@ func (c *listCall) checkArgs() {
 			c.check(nil, CheckList(c.f.Name, x))
 		case letter == 'x' || IsAlwaysNull(x):
 		case t.Storage != column.String || letter == 'm' && t.IsList():
-			c.failf("%s takes a %s, but %s is %s", c.f.Name, map[byte]string{'m': "map", 's': "string"}[letter], x, t.Brief())
+			c.failf("%s takes a %s, but %s is %s", c.f.Name, map[byte]string{'m': "map", 's': "string"}[letter], x, t)
 		}
 	}
 }
 
 func (c *listCall) constant(arg int) column.Value { return ConstAt(&Call{Args: c.args}, arg) }
 
-func (c *listCall) failf(format string, args ...any) { c.check(nil, fmt.Errorf(format, args...)) }
+func (c *listCall) failf(format string, args ...any) {
+	c.check(nil, function.TypeErrorf("", format, args...))
+}
 
 // check returns x, or after an error a NULL.
 func (c *listCall) check(x Expr, err error) Expr {
@@ -371,7 +372,7 @@ func (c *listCall) aggregate(name string, more []Expr) Expr {
 	l := NewLambda(ElementType(list, beside), true)
 	g.Args = []Expr{l.ElementOf(list)}
 	if _, ok := f.Takes(AsNumber(g.Args[0]).Type()); !ok && l.elem.Storage == column.String && !l.elem.IsUnknown() {
-		c.failf("%s does not take the elements of %s; CAST the list, as in l::DOUBLE[], or use LIST_REDUCE", f.Name, TypeOf(list).Brief())
+		c.failf("%s does not take the elements of %s; CAST the list, as in l::DOUBLE[], or use LIST_REDUCE", f.Name, TypeOf(list))
 	}
 	g, err := NewAgg(g)
 	if err != nil {

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
@@ -9,8 +10,8 @@ import (
 // choose returns LIST_SELECT or LIST_WHERE, whose second list has elements of the type want.
 func (c *listCall) choose(want sqltype.Type) Expr {
 	if t := ElementType(c.args[1], want); !t.IsUnknown() && t.Storage != want.Storage {
-		c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "the second list of %s must be %s[], not %s",
-			c.f.Name, want.Storage, TypeOf(c.args[1]).Brief()))
+		c.check(nil, function.TypeErrorf(sqlstate.UndefinedFunction, "the second list of %s must be %s[], not %s",
+			c.f.Name, want, TypeOf(c.args[1])))
 	}
 	return c.typed(c.listType(0), c.args...)
 }
@@ -19,8 +20,8 @@ func (c *listCall) choose(want sqltype.Type) Expr {
 func (c *listCall) resize() Expr {
 	size := AsNumber(c.args[1])
 	if size.Type() == column.String && !IsAlwaysNull(size) {
-		c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction,
-			"%s takes a number as the size, but %s is %s", c.f.Name, size, TypeName(size)))
+		c.check(nil, function.TypeErrorf(sqlstate.UndefinedFunction,
+			"%s takes a number as the size, but %s is %s", c.f.Name, size, reportedType(size)))
 	}
 	t, filler := c.listType(0), TextConst("[]")
 	if len(c.args) > 2 {

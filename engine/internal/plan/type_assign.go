@@ -38,8 +38,8 @@ func Assign(x Expr, to sqltype.Type) (Expr, error) {
 	case from.Storage == column.Float && (to.Of == column.Amount || to.Of == column.LongDigits):
 		return Respell(WithKind(Convert(x, column.String), sqltype.Kind{Of: column.Amount, Point: '.'}), to.Kind), nil
 	case from.Storage != to.Storage:
-		return nil, sqlstate.Errorf(sqlstate.DatatypeMismatch, "is %s, and the query returns %s for it; CAST(… AS %s) converts it",
-			to.Brief(), from.Brief(), sqltype.BriefName(to.NameIn(sqltype.AllDialects)))
+		return nil, function.TypeErrorf(sqlstate.DatatypeMismatch, "is %s, and the query returns %s for it; CAST(… AS %s) converts it",
+			to, from, sqltype.BriefName(to.NameIn(sqltype.AllDialects)))
 	case to.Sub == sqltype.UUID:
 		return storedUUID(x), nil
 	case to.Of == column.Time && from.Of == column.Timestamp:

@@ -17,7 +17,7 @@ func (b *binder) structUpdate(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	if !plan.KindOf(s).IsStruct() {
-		return nil, b.Errorf(e.Lo, "", "STRUCT_UPDATE needs a STRUCT, not %s", plan.TypeOf(s).Brief())
+		return nil, b.Errorf(e.Lo, "", "STRUCT_UPDATE needs a STRUCT, not %s", b.typeNameOf(s))
 	}
 	b.allMembers = true
 	var names []string

@@ -376,7 +376,7 @@ func (b *binder) assignable(x plan.Expr, col, at int) (plan.Expr, error) {
 		x, err = plan.Assign(x, b.Target.Type(col))
 	}
 	if err != nil {
-		e := b.callError(at, fmt.Errorf("column %s %w", b.Target.Columns[col].Name, err))
+		e := b.callError(at, fmt.Errorf("column %s %w", b.Target.Columns[col].Name, b.withTypeNames(err)))
 		e.Hint = cmp.Or(advice, e.Hint)
 		return nil, e
 	}

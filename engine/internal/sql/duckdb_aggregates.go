@@ -70,7 +70,7 @@ func (b *binder) isOtherBin(e *ast.Call, sc *scope) (plan.Expr, error) {
 }
 
 func (b *binder) noBins(e *ast.Call, x plan.Expr) error {
-	return b.CodedErrorf(sqlstate.UndefinedFunction, e.Lo, "", "a histogram of %s has no bins", plan.TypeOf(x).Brief())
+	return b.CodedErrorf(sqlstate.UndefinedFunction, e.Lo, "", "a histogram of %s has no bins", b.typeNameOf(x))
 }
 
 // blobHistogram adds g, the HISTOGRAM of a BLOB. It counts hexadecimal digits, since the keys of

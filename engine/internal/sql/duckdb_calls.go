@@ -176,7 +176,7 @@ func (b *binder) structMembers(e *ast.Call, n int, usage string, sc *scope) (s p
 		return nil, nil, err
 	}
 	if !plan.KindOf(s).IsStruct() {
-		return nil, nil, b.Errorf(e.Lo, "", "%s needs a STRUCT, not %s", e.Name, plan.TypeOf(s).Brief())
+		return nil, nil, b.Errorf(e.Lo, "", "%s needs a STRUCT, not %s", e.Name, b.typeNameOf(s))
 	}
 	b.allMembers = true
 	for _, m := range plan.KindOf(s).Members() {

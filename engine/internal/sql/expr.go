@@ -228,13 +228,21 @@ func (b *binder) apply(at int, name string, args ...plan.Expr) (plan.Expr, error
 // callError returns an error at token at for a call with wrong types. If the message of err has
 // advice after a semicolon, that becomes the hint.
 func (b *binder) callError(at int, err error) *syntax.Error {
-	msg, hint, _ := strings.Cut(err.Error(), "; ")
-	if _, ok := err.(function.OverloadError); ok {
+	msg, hint, _ := strings.Cut(b.withTypeNames(err).Error(), "; ")
+	if e, ok := err.(*function.TypeError); ok && e.NoOverload {
 		msg = "there is " + msg
 	}
 	e := b.Errorf(at, hint, "%s", msg)
 	e.Err = argumentError{err}
 	return e
+}
+
+// withTypeNames makes err, which is new, call types as the dialect does, and returns it.
+func (b *binder) withTypeNames(err error) error {
+	if e, ok := err.(*function.TypeError); ok {
+		e.Vocabulary = b.Vocabulary()
+	}
+	return err
 }
 
 func (b *binder) unary(e *ast.Unary, sc *scope) (plan.Expr, error) {

@@ -99,7 +99,7 @@ func (b *binder) packed(e *ast.Call, sc *scope) (plan.Expr, error) {
 		}
 		args = args[1:]
 		if !plan.KindOf(x).IsStruct() {
-			return nil, b.Errorf(e.Lo, "", "STRUCT_INSERT needs a STRUCT, not %s", plan.TypeOf(x).Brief())
+			return nil, b.Errorf(e.Lo, "", "STRUCT_INSERT needs a STRUCT, not %s", b.typeNameOf(x))
 		}
 		b.allMembers = true
 		for _, m := range plan.KindOf(x).Members() {
@@ -160,7 +160,7 @@ func (b *binder) cardinality(e *ast.Call, sc *scope) (plan.Expr, error) {
 		}
 	}
 	if !hasParts(x) || plan.KindOf(x).IsStruct() {
-		return nil, b.Errorf(e.Lo, "", "%s needs a list or a map, not %s", e.Name, plan.TypeOf(x).Brief())
+		return nil, b.Errorf(e.Lo, "", "%s needs a list or a map, not %s", e.Name, b.typeNameOf(x))
 	}
 	return plan.NewCallOf(function.Cardinality, x)
 }

@@ -141,7 +141,7 @@ func (s *selectBinder) starOf(e *ast.Star, sc *scope) (items []item, err error) 
 	t := plan.TypeOf(x)
 	if !t.IsStruct() {
 		return nil, s.Errorf(e.Lo, "CAST it to a STRUCT that names the members; JSON_KEYS lists those of a value",
-			"%s.* needs a STRUCT, not %s", s.TextOf(e.Of), t.Brief())
+			"%s.* needs a STRUCT, not %s", s.TextOf(e.Of), s.typeNameOf(x))
 	}
 	s.allMembers = true
 	for _, m := range t.Members() {
@@ -222,7 +222,7 @@ func mapKey(key plan.Expr, t sqltype.Type) plan.Expr {
 // position returns x, which is at token at, as an index.
 func (b *binder) position(x plan.Expr, at int) (plan.Expr, error) {
 	if x = b.wholeAsInt(plan.AsNumber(x)); x.Type() != column.Int && !plan.IsAlwaysNull(x) {
-		return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, at, "", "an index is an INT, not %s", plan.TypeOf(x).Brief())
+		return nil, b.CodedErrorf(sqlstate.DatatypeMismatch, at, "", "an index is an INT, not %s", b.typeNameOf(x))
 	}
 	return plan.Convert(x, column.Int), nil
 }
@@ -236,7 +236,7 @@ func (b *binder) slice(e *ast.Slice, sc *scope) (plan.Expr, error) {
 	f, t := function.ListSlice, plan.TypeOf(plan.AsJSON(x))
 	switch {
 	case t.IsStruct() || t.IsMap() || t.Storage != column.String && !plan.IsAlwaysNull(x):
-		return nil, b.Errorf(opAfter(e.X), "", "a slice needs a list or a string, not %s", t.Brief())
+		return nil, b.Errorf(opAfter(e.X), "", "a slice needs a list or a string, not %s", b.typeNameOf(x))
 	case !t.IsNested():
 		f, t = function.TextSlice, stringType
 	}

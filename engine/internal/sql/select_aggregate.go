@@ -149,7 +149,7 @@ func (b *binder) addTo(sc *scope, g plan.Agg, tok int) (plan.Expr, error) {
 	}
 	g, err := plan.NewAgg(g)
 	if err != nil {
-		return nil, b.Wrap(tok, "", err)
+		return nil, b.Wrap(tok, "", b.withTypeNames(err))
 	}
 	if g.Func.Param == aggregate.RowLimit {
 		for _, old := range sc.aggs.list {

@@ -206,7 +206,7 @@ func (b *binder) addCall(g plan.Agg, only plan.Expr, o *over, tok int) (plan.Exp
 		err = c.Check(o.Order)
 	}
 	if err != nil {
-		return nil, b.Wrap(tok, "", argumentError{err})
+		return nil, b.Wrap(tok, "", argumentError{b.withTypeNames(err)})
 	}
 	size := 0
 	for _, x := range plan.Exprs(&plan.Window{Partition: o.Partition, Order: o.Order, Calls: []plan.WindowCall{c}}) {

@@ -14,12 +14,13 @@ func (t Type) DisplayName() string {
 	return t.Brief()
 }
 
-// DisplayNameIn is DisplayName, but calls a plain number or text as the headers of results do.
+// DisplayNameIn is DisplayName, but calls plain numbers and texts as the headers of results do,
+// also within a nested type.
 func (t Type) DisplayNameIn(v Vocabulary) string {
-	if name := t.DisplayName(); v == 0 || name != t.Storage.String() {
+	if name := t.DisplayName(); v == 0 || name != t.Storage.String() && t.Depth() == 0 {
 		return name
 	}
-	return t.ShownIn(v)
+	return BriefName(t.ShownIn(v))
 }
 
 // ShownIn returns the name of the type of a column, as a session with a vocabulary shows it to
