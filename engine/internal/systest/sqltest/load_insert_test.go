@@ -278,7 +278,7 @@ func TestTheTypesOfOneInsertDoNotStayWithStandardInput(t *testing.T) {
 	Expect(t, OpenEngine(t, Options{Dialect: "duckdb"}), `
 		CREATE TABLE rough (ok BOOLEAN, x DECIMAL(3, 1))
 		CREATE TABLE texts (ok TEXT, x TEXT)
-		INSERT INTO rough FROM '-' => warning: "1.25" rounded
+		INSERT INTO rough FROM '-' => warning: "1.250" rounded
 		INSERT INTO texts FROM '-'
 		FROM texts => 7 1.250
 		FROM '-' => 7 1.25`)
