@@ -164,7 +164,10 @@ func IsQuery(statement string) bool {
 }
 
 // FunctionInfo documents a function, aggregate or operator.
-type FunctionInfo struct{ Name, Class, Usage, Doc string }
+type FunctionInfo struct {
+	Name, Class, Usage, Doc string
+	Aliases                 string // its other names, with spaces between them
+}
 
 // Functions lists all functions, aggregates and operators, by class and name.
 func (e *Engine) Functions(context.Context) ([]FunctionInfo, error) {

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/engine"
@@ -39,6 +40,13 @@ var statementHelp = []struct{ example, page string }{
 	{"RESTORE TABLE sales FROM 'backups'", "backup"},
 }
 
+// tableFunctions are those that neither statementHelp nor the engine's list of functions has.
+const tableFunctions = "delta_scan duckdb_columns duckdb_indexes duckdb_schemas duckdb_sequences " +
+	"duckdb_tables duckdb_views glob iceberg_scan json_each json_populate_record " +
+	"json_populate_recordset json_to_record json_to_recordset loaded_files parquet_metadata " +
+	"parquet_scan parquet_schema read_csv_auto read_json_auto read_json_objects " +
+	"read_json_objects_auto read_ndjson read_ndjson_auto read_ndjson_objects read_text sniff_csv"
+
 // helpOfStatements returns the lines about the statements that have a keyword, or about all for
 // "sql".
 func helpOfStatements(word string) string {
@@ -57,15 +65,41 @@ func helpOfStatements(word string) string {
 // orLike is set, it returns those about all functions with such names.
 func helpOfFunctions(functions []engine.FunctionInfo, pattern string, orLike bool) string {
 	pattern = strings.TrimRight(pattern, "() ")
+	isNamed := func(name string) bool { return strings.EqualFold(name, pattern) }
 	var named, like strings.Builder
 	for _, f := range functions {
-		if strings.EqualFold(f.Name, pattern) {
-			fmt.Fprintf(&named, "%s  -- %s\n", f.Usage, f.Doc)
-		} else if orLike && matches(pattern, f.Name) {
-			fmt.Fprintf(&like, "%s  -- %s\n", f.Usage, f.Doc)
+		if slices.ContainsFunc(namesOf(f), isNamed) {
+			fmt.Fprintf(&named, "%s  -- %s\n", f.Usage, descriptionOf(f))
+		} else if orLike && matchesFunction(pattern, f) {
+			fmt.Fprintf(&like, "%s  -- %s\n", f.Usage, descriptionOf(f))
 		}
 	}
+	if slices.ContainsFunc(strings.Fields(tableFunctions), isNamed) {
+		fmt.Fprintf(&named, "SELECT * FROM %s(…)  -- docs/functions.md\n", strings.ToLower(pattern))
+	}
+	if rest, ok := strings.CutPrefix(strings.ToUpper(pattern), "JSONB_"); ok && named.Len() == 0 {
+		named.WriteString(helpOfFunctions(functions, "JSON_"+rest, false)) // each has both names
+	}
 	return cmp.Or(named.String(), like.String())
+}
+
+// namesOf returns the name of a function, and its aliases.
+func namesOf(f engine.FunctionInfo) []string {
+	return append([]string{f.Name}, strings.Fields(f.Aliases)...)
+}
+
+// matchesFunction reports whether a pattern matches one of the names of a function.
+func matchesFunction(pattern string, f engine.FunctionInfo) bool {
+	return slices.ContainsFunc(namesOf(f), func(name string) bool { return matches(pattern, name) })
+}
+
+// descriptionOf returns what a function does, and its aliases. Some have these in Doc already.
+func descriptionOf(f engine.FunctionInfo) string {
+	if f.Aliases == "" {
+		return f.Doc
+	}
+	also := "; also " + strings.ReplaceAll(f.Aliases, " ", ", ")
+	return strings.TrimSuffix(f.Doc, also) + also
 }
 
 // errNoHelp returns the error for a pattern that nothing is like.
@@ -75,7 +109,7 @@ func errNoHelp(functions []engine.FunctionInfo, pattern string) error {
 		known = append(known, c.name)
 	}
 	for _, f := range functions {
-		known = append(known, f.Name)
+		known = append(known, namesOf(f)...)
 	}
 	hint := ""
 	if near := match.Nearest(pattern, known); near != "" {

@@ -139,8 +139,8 @@ func (sh *shell) dotFunctions(ctx context.Context, pattern string) error {
 	}
 	list := newList("function STRING", "class STRING", "usage STRING", "description STRING")
 	for _, f := range functions {
-		if matches(pattern, f.Name) {
-			list.add(stringOf(f.Name), stringOf(f.Class), stringOf(f.Usage), stringOf(f.Doc))
+		if matchesFunction(pattern, f) {
+			list.add(stringOf(f.Name), stringOf(f.Class), stringOf(f.Usage), stringOf(descriptionOf(f)))
 		}
 	}
 	return sh.showList(ctx, list)

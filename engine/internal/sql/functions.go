@@ -49,7 +49,10 @@ func allFunctions() []builtIn {
 func builtInFunctions() []builtIn { return slices.DeleteFunc(allFunctions(), builtIn.isOwn) }
 
 // FunctionInfo documents a function, aggregate or operator.
-type FunctionInfo struct{ Name, Class, Usage, Doc string }
+type FunctionInfo struct {
+	Name, Class, Usage, Doc string
+	Aliases                 string // its other names, with spaces between them
+}
 
 // Functions returns all functions, aggregates and operators by class, and all but the operators by
 // name.
@@ -59,10 +62,10 @@ func Functions() []FunctionInfo {
 		if f.name == "NEG" {
 			f.name = "-" // SQL writes it so
 		}
-		fs = append(fs, FunctionInfo{f.name, f.class, f.usage, f.doc})
+		fs = append(fs, FunctionInfo{f.name, f.class, f.usage, f.doc, strings.Join(f.aliases, " ")})
 	}
 	for _, f := range function.Tables.Sorted() {
-		fs = append(fs, FunctionInfo{f.Name, function.User, "FROM " + f.Usage, "a table function of the program"})
+		fs = append(fs, FunctionInfo{f.Name, function.User, "FROM " + f.Usage, "a table function of the program", ""})
 	}
 	sorting.Stable(fs, func(a, b FunctionInfo) int {
 		if a.Class != b.Class || a.Class == "operator" {
