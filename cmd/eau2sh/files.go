@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -107,13 +108,15 @@ func (l load) notLoaded() string {
 // explain returns the error of l, with advice if the user may have meant a database, which is the
 // argument of other shells.
 func (l load) explain(err error) error {
+	// A directory without files of data counts as missing. Only the message of err tells of that.
+	hasNoData := !fileExists(l.path) || strings.Contains(err.Error(), fs.ErrNotExist.Error())
 	switch {
 	case objstore.Is(l.path):
 	case fileExists(filepath.Join(l.path, "eau2.node")):
 		return fmt.Errorf("%s is a directory of tables, and no file to load: --dir %[1]s opens it", l.path)
 	case l.path == ":memory:":
 		return fmt.Errorf("%w\nwithout --dir, tables are in memory", err)
-	case !fileExists(l.path) && !fileformat.IsData(l.path) && !strings.ContainsAny(l.path, "*?[") && l.path != "-":
+	case hasNoData && !fileformat.IsData(l.path) && !strings.ContainsAny(l.path, "*?[") && l.path != "-":
 		return fmt.Errorf("%w\nan argument is a file to load; --dir %s keeps tables in a directory", err, l.path)
 	}
 	return err

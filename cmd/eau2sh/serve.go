@@ -88,7 +88,8 @@ On loopback you can omit them all: every user of this machine can then do everyt
 		RunE: func(c *cobra.Command, args []string) error {
 			o.tables = args
 			if o.postgres == "" && len(args) > 0 {
-				return fmt.Errorf("%w: files go with --postgres", cobra.NoArgs(c, args))
+				return fmt.Errorf("%w: files go with --postgres; --dir %s keeps tables in a directory",
+					cobra.NoArgs(c, args), args[0])
 			}
 			if err := o.check(); err != nil {
 				return err
