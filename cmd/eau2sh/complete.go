@@ -168,6 +168,8 @@ func (sh *shell) nameCandidates(text, after, word, quote string) []candidate {
 		if c.found == nil && quote == "" {
 			c.addWithSchemas(tables)
 		}
+	case previous == "OVER":
+		c.addNames(in.windows, "")
 	case quote != "":
 		c.addScope(in)
 	case previous == "CLUSTER" && clause == "" && strings.Contains(strings.ToUpper(head), "ALTER CLUSTER"): // elsewhere it is a column
@@ -191,7 +193,7 @@ func (sh *shell) nameCandidates(text, after, word, quote string) []candidate {
 var afterAliases = []string{"GROUP", "HAVING", "ORDER", "QUALIFY"}
 
 // beforeFile matches a text that the name of a file may follow.
-var beforeFile = match.Regexp(`(?i)(\b(attach|load|from|join|to|describe|summarize|read_\w+\s*\(\s*\[?)|,)\s*$`)
+var beforeFile = match.Regexp(`(?i)(\b(attach|load|from|join|to|using|(un)?pivot|describe|summarize|read_\w+\s*\(\s*\[?)|,)\s*$`)
 
 // beforeOption matches a text that an option for reading a file may follow.
 var beforeOption = match.Regexp(`(?i)(\bread_\w+\s*\([^()]*,|\b(with|from\s+'[^']*')\s*\(([^()]*,)?)\s*$`)
@@ -242,6 +244,7 @@ func (c *collector) addScope(s *scope) {
 	c.addColumns(s.tables(""))
 	c.addNames(s.aliases, "")
 	c.addNames(s.ctes, "")
+	c.addNames(s.windows, "")
 	c.addTables(s.stored)
 }
 

@@ -21,6 +21,7 @@ type scope struct {
 	own     []engine.TableInfo // the files, subqueries and CTEs of the statement
 	files   map[string]string  // how FROM names each file in own
 	ctes    []string
+	windows []string
 	aliases []string // those of values and of tables
 }
 
@@ -46,8 +47,13 @@ func (sh *shell) scopeAt(before, after string, stored []engine.TableInfo) *scope
 	}
 	for i := range ts {
 		s.addCTE(ts, i)
-		if ts.is(i, "SELECT", "RETURNING") {
+		switch {
+		case ts.is(i, "SELECT", "RETURNING"):
 			s.addAliases(selectList(ts, i))
+		case ts.is(i, "RENAME") && ts.is(i+1, "("):
+			s.addAliases(ts.list(i + 2))
+		case ts.is(i, "WINDOW"):
+			s.addWindows(ts.list(i+1, clauseWords...))
 		}
 	}
 	for _, ref := range tableRefs(ts) {
@@ -66,10 +72,10 @@ type tableRef struct {
 	columns []tokens // the list after the alias
 }
 
-// tableRefs returns all that follow FROM, JOIN or a comma in FROM.
+// tableRefs returns all that follow a word that begins tables, or a JOIN or a comma after it.
 func tableRefs(ts tokens) (refs []tableRef) {
 	for i := range ts {
-		if !ts.is(i, "FROM") || ts.is(i-1, "DISTINCT") {
+		if !beginsTables(ts, i) {
 			continue
 		}
 		from := ts[:ts.find(i+1, "SELECT", "WHERE", "GROUP", "HAVING", "QUALIFY", "ORDER", "LIMIT", "RETURNING")]
@@ -78,6 +84,17 @@ func tableRefs(ts tokens) (refs []tableRef) {
 		}
 	}
 	return refs
+}
+
+// beginsTables reports whether a table follows token i as it follows FROM.
+func beginsTables(ts tokens, i int) bool {
+	switch {
+	case ts.is(i, "USING"): // later ones are those of joins
+		return ts.find(0, "USING") == i && ts.find(0, "MERGE", "DELETE") < i
+	case ts.is(i, "PIVOT", "UNPIVOT"):
+		return !ts.is(i+1, "(")
+	}
+	return ts.is(i, "FROM") && !ts.is(i-1, "DISTINCT")
 }
 
 func tableRefAt(ts tokens) (ref tableRef) {
@@ -131,13 +148,24 @@ func (r tableRef) paths() (paths []string) {
 // the session has read before. It must take no data from a pipe, and must contact no new server.
 func (sh *shell) mayRead(paths []string) bool {
 	return !slices.ContainsFunc(paths, func(path string) bool {
-		local := objstore.ExpandHome(path)
-		if _, err := os.Stat(local); err == nil {
-			return path == "-" || isPipeOrDevice(local)
-		}
-		matches, _ := filepath.Glob(strings.ReplaceAll(local, "**/", ""))
-		return matches == nil && !sh.read[path] || slices.ContainsFunc(matches, isPipeOrDevice)
+		isKnown := sh.read[path] && path != "-" && localMatches(path) == nil
+		return !isKnown && !isOnDisk(path)
 	})
+}
+
+// isOnDisk reports whether a path or pattern names files of this machine, and no pipe or device.
+func isOnDisk(path string) bool {
+	matches := localMatches(path)
+	return path != "-" && matches != nil && !slices.ContainsFunc(matches, isPipeOrDevice)
+}
+
+func localMatches(path string) []string {
+	local := objstore.ExpandHome(path)
+	if _, err := os.Stat(local); err == nil {
+		return []string{local}
+	}
+	matches, _ := filepath.Glob(strings.ReplaceAll(local, "**/", ""))
+	return matches
 }
 
 func isPipeOrDevice(path string) bool {
@@ -241,6 +269,14 @@ func (s *scope) addAliases(items []tokens) {
 	for _, item := range items {
 		if name, isAlias := nameOfItem(item); isAlias {
 			s.aliases = append(s.aliases, name)
+		}
+	}
+}
+
+func (s *scope) addWindows(definitions []tokens) {
+	for _, d := range definitions {
+		if name := d.name(0); name != "" {
+			s.windows = append(s.windows, name)
 		}
 	}
 }

@@ -51,6 +51,15 @@ func TestCompletionFromTheStatement(t *testing.T) {
 		"SELECT t.| FROM 'birds.csv' b, read_csv('trees.csv', delim = ';') t":    "girth wintergreen",
 		"SELECT wing| FROM read_csv('birds.csv', store_rejects = true)":          "",
 		"SELECT wing| FROM read_csv('birds.csv', no_option = 1)":                 "",
+		"SELECT * RENAME (fare AS money) FROM trips ORDER BY mon|":               "money",
+		"MERGE INTO trips USING 'birds.csv' f ON f.wi|":                          "wingspan",
+		"MERGE INTO trips USING (SELECT 1 AS one) f ON f.|":                      "one",
+		"DELETE FROM trips USING 'birds.csv' f WHERE f.wi|":                      "wingspan",
+		"MERGE INTO trips USING 'bi|":                                            "birds.csv",
+		"PIVOT 'birds.csv' ON wing|":                                             "wingspan",
+		"FROM (UNPIVOT 'birds.csv' ON nests, wing|)":                             "wingspan",
+		"SELECT SUM(fare) OVER | FROM trips WINDOW near AS (), far AS ()":        "far near",
+		"SELECT SUM(fare) OVER (nea|) FROM trips WINDOW near AS ()":              "near",
 		"SELECT wing| FROM 'birds.csv":                                           "",
 	} {
 		wantCandidates(t, sh, line, want)
