@@ -7,12 +7,15 @@ import (
 	"strings"
 	"time"
 
+	"github.com/eau2db/eau2/cmd/eau2sh/internal/display"
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // sortKey is an item of an ORDER BY that sorts upwards, and does not say where NULLs go.
 type sortKey struct {
 	tokens
+	end     int  // the offset in the statement after the key, and after its ASC
 	isFirst bool // the key is the first of the outermost query
 }
 
@@ -22,12 +25,13 @@ func sortKeys(ts tokens) (keys []sortKey) {
 		if !ts.is(i, "ORDER") || !ts.is(i+1, "BY") {
 			continue
 		}
-		for n, item := range ts.list(i+2, "LIMIT", "OFFSET", "FETCH", "FOR", "ROWS", "RANGE", "GROUPS", ";") {
+		for n, item := range ts.list(i+2, "LIMIT", "OFFSET", "FETCH", "FOR", "ROWS", "RANGE", "GROUPS", "SEPARATOR", ";") {
+			last := item.at(len(item) - 1)
 			if item.is(len(item)-1, "ASC") {
 				item = item[:len(item)-1]
 			}
 			if len(item) > 0 && item.find(0, "DESC", "NULLS") == len(item) {
-				keys = append(keys, sortKey{item, n == 0 && ts[i].depth == 0})
+				keys = append(keys, sortKey{item, last.pos + len(last.text), n == 0 && ts[i].depth == 0})
 			}
 		}
 	}
@@ -52,41 +56,77 @@ func (k sortKey) columns(all []engine.Column) (found []int) {
 }
 
 // sortedNullsFirst reports whether an ORDER BY of a statement that has run has put a NULL before
-// other values. If the result lacks the first key, a statement that was quick runs again with it.
+// other values. A quick query runs again with NULLS LAST, to see whether its answer changes. For
+// other statements, only the rows of the result can tell.
 func (sh *shell) sortedNullsFirst(ctx context.Context, st statement, took time.Duration) bool {
 	if st.result == nil || !st.result.ran || traitsOf(st).listing {
 		return false
 	}
 	ts := tokensOf(st.text)
-	for _, key := range sortKeys(ts) {
-		columns := key.columns(st.result.columns)
-		for _, row := range st.result.rows {
-			if slices.ContainsFunc(columns, func(col int) bool { return !row[col].Valid }) {
+	keys := sortKeys(ts)
+	if keys != nil && st.result.repeatable && took < sh.completionTime/3 {
+		ctx, cancel := context.WithTimeout(ctx, sh.completionTime)
+		defer cancel()
+		// A view, a macro or the options of a file may have an effect.
+		ctx = task.Rereading(engine.ReadOnly(ctx), filesOnDisk(ts))
+		differs, err := sh.differs(ctx, withNullsLast(st.text, keys), st.result.rows)
+		if err == nil && !differs {
+			return false
+		}
+		// The answer may also differ because the data does, as outside of the open transaction.
+		if err == nil {
+			if varies, err := sh.differs(ctx, st.text, st.result.rows); err == nil && !varies {
 				return true
 			}
 		}
-		mayRepeat := st.result.repeatable && took < sh.completionTime
-		if columns == nil && key.isFirst && mayRepeat && sh.beginsWithNull(ctx, st, ts, key) {
-			return true
-		}
 	}
-	return false
+	isCut := ts.find(0, "LIMIT", "FETCH") < len(ts) || st.result.room <= 0
+	return slices.ContainsFunc(keys, func(k sortKey) bool { return k.isFirst && k.showsNullFirst(st.result, isCut) })
 }
 
-// beginsWithNull reports whether a key is NULL in the first row of a query with the tokens ts.
-func (sh *shell) beginsWithNull(ctx context.Context, st statement, ts tokens, key sortKey) bool {
-	from := ts.find(ts.find(0, "SELECT"), "FROM")
-	if from == len(ts) || !ts.is(0, "SELECT", "WITH") {
+// showsNullFirst reports whether k is NULL in the first row of a result, and may be a value later.
+func (k sortKey) showsNullFirst(r *retained, isCut bool) bool {
+	columns := k.columns(r.columns)
+	if columns == nil || len(r.rows) == 0 {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(ctx, sh.completionTime)
-	defer cancel()
-	ctx = engine.ReadOnly(ctx) // a view, a macro or the options of a file may have an effect
-	text := st.text[:ts[from].pos] + ", (" + key.source(st.text) + ") " + st.text[ts[from].pos:]
+	first, last := r.rows[0][columns[0]], r.rows[len(r.rows)-1][columns[0]]
+	return !first.Valid && (last.Valid || isCut)
+}
+
+// withNullsLast returns a statement with NULLS LAST after some of its keys.
+func withNullsLast(text string, keys []sortKey) string {
+	var ends []int
+	for _, k := range keys {
+		ends = append(ends, k.end)
+	}
+	slices.Sort(ends) // one key may be inside another
+	for _, end := range slices.Backward(ends) {
+		text = text[:end] + " NULLS LAST " + text[end:]
+	}
+	return text
+}
+
+// filesOnDisk returns the files that a statement names, except for pipes and those of servers.
+func filesOnDisk(ts tokens) (paths []string) {
+	for _, ref := range tableRefs(ts) {
+		paths = append(paths, ref.paths()...)
+	}
+	return slices.DeleteFunc(paths, func(path string) bool { return !isOnDisk(path) })
+}
+
+// differs reports whether the result of a query begins with other rows than want.
+func (sh *shell) differs(ctx context.Context, text string, want [][]engine.Value) (bool, error) {
 	rows, err := sh.queryAside(ctx, text, sh.arguments(text)...)
 	if err != nil {
-		return false
+		return false, err
 	}
 	defer rows.Close()
-	return rows.Next() && !rows.Value(len(rows.Columns())-1).Valid
+	isSame := func(a, b engine.Value) bool { return a.Valid == b.Valid && a.String() == b.String() }
+	for _, row := range want {
+		if !rows.Next() || !slices.EqualFunc(row, display.CurrentRow(rows), isSame) {
+			return true, rows.Err()
+		}
+	}
+	return false, nil
 }

@@ -452,8 +452,9 @@ func TestExitCodesOfTheProcess(t *testing.T) {
 
 func TestThePromptTellsOfTheDialectUnlessOneIsChosen(t *testing.T) {
 	for args, want := range map[string]int{"--no-init": 1, "--dialect=standard": 0} {
-		term := startTerminal(t, 140, 40, args)
-		term.send("SELECT NULL ORDER BY 1;\rSELECT NULL ORDER BY 1;\rSELECT 'GREATEST (';\r.help load\r")
+		term := startTerminalIn(t, t.TempDir(), []string{asShell + "=" + realEngine}, 140, 40, args)
+		const sorts = "SELECT NULL UNION SELECT 1 ORDER BY 1;\r"
+		term.send(sorts + sorts + "SELECT 'GREATEST (';\r.help load\r")
 		term.awaitEnd("docs/loading.md\neau2> ▮")
 		shown := term.shown()
 		if strings.Count(shown, "EAU2_DIALECT=duckdb") != want || strings.Count(shown, "note: ") != want {

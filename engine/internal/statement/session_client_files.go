@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/files/fileset"
 	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/system/tempfile"
 )
 
@@ -155,6 +156,8 @@ func (pl *planner) locate(ctx context.Context, ref sql.FileRef) (context.Context
 	address, refusal := objstore.Parse(ref.Path), pl.noFiles
 	if ref.FromNode {
 		refusal = pl.noNodeFiles
+	} else if pl.session.Client == nil && task.MayReread(ctx, ref.Path) {
+		refusal = nil
 	}
 	if refusal = cmp.Or(refusal, pl.allowExternal(ctx, ref.Reader, nodeFile)); refusal != nil {
 		return ctx, address, fmt.Errorf("file %s: %w", address, refusal)
