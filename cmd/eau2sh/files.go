@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -9,6 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/files/fileformat"
 	"github.com/eau2db/eau2/internal/files/objstore"
 )
@@ -108,8 +110,10 @@ func (l load) notLoaded() string {
 // explain returns the error of l, with advice if the user may have meant a database, which is the
 // argument of other shells.
 func (l load) explain(err error) error {
-	// A directory without files of data counts as missing. Only the message of err tells of that.
-	hasNoData := !fileExists(l.path) || strings.Contains(err.Error(), fs.ErrNotExist.Error())
+	hasNoData := !fileExists(l.path) || errors.Is(err, fs.ErrNotExist) // as of an empty directory
+	if e, ok := errors.AsType[*engine.Error](err); ok {                // the user has not written this statement
+		err = errors.New(e.Msg)
+	}
 	switch {
 	case objstore.Is(l.path):
 	case fileExists(filepath.Join(l.path, "eau2.node")):

@@ -194,15 +194,12 @@ func (sh *shell) loadAll(ctx context.Context, loads []load) error {
 		if err == nil {
 			continue
 		}
-		var inStatement *engine.Error
 		switch {
 		case errors.Is(err, engine.ErrTableExists) && sh.interactive:
 			sh.note(l.notLoaded())
 			continue
 		case errors.Is(err, engine.ErrTableExists):
 			sh.report(errors.New(l.notLoaded() + "\nwithout the file on the command line, the table is used as it is"))
-		case errors.As(err, &inStatement): // the user has not written this statement
-			sh.report(l.explain(errors.New(inStatement.Msg)))
 		default:
 			sh.report(l.explain(err))
 		}
