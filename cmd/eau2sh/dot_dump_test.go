@@ -220,3 +220,102 @@ func TestADumpKeepsTheSpellingOfAllTimes(t *testing.T) {
 		}
 	}
 }
+
+// Each case makes a table t. A replay must show the same texts, and mean the same by them.
+func TestADumpKeepsSpellingsThatOnlyTheirColumnExplains(t *testing.T) {
+	t.Parallel()
+	const (
+		unclear = "d\n01/02/2024\n03/04/2024\n"
+		amounts = "p;q;w\n1.250;$1,250.50;1,250\n2.500,5 €;(3);1,000,000\nn/a;5%;3\n"
+		nested  = `CREATE TABLE t AS SELECT [d] l, [[d]] ll, {a: d, n: 1.5::DECIMAL(30, 2), b: X'005C'::BLOB} s,
+			MAP([d], [d]) m, MAP(['k'], [d]) v FROM FILE;`
+		ofNested = "month(l[1]), month(ll[1][1]), month(s.a), s.n, hex(s.b), month(map_keys(m)[1]), month(v['k'])"
+		dmy      = "CREATE TABLE t AS FROM read_csv(FILE, dates = 'dmy');"
+	)
+	p := newProgram(t)
+	for name, c := range map[string]struct{ file, objects, meaning string }{
+		"nested, day first":   {"d\n13/02/2024\n01/02/2024\n", nested, ofNested},
+		"nested, month first": {"d\n02/13/2024 10:00\n1/2/2024 9:00\n", nested, ofNested},
+		"nested, with names":  {"d\nJun 12 1998\nJun 13 1998\nsoon\n", nested, ofNested},
+		"nested, unclear":     {unclear, nested, ofNested},
+		"nested, with zones":  {"d\n2024-01-02T10:00:00+02:00\n\"Jan 5, 2024 10:00\"\n", nested, "epoch(l[1])"},
+		"nested, declared": {"d\nJun 12 1998\n",
+			"CREATE TABLE t (l DATE[] NOT NULL) WITH (strict = true); INSERT INTO t SELECT [d] FROM FILE;", "month(l[1])"},
+		"given order":       {unclear, dmy, "month(d)"},
+		"given short years": {"d\n1.2.10\n13/02/2024\n", dmy, "year(d)"},
+		"another order":     {unclear + "13/02/2024\n02/13/2024\n", dmy, "month(d)"},
+		"timestamps": {"d\n01/02/2024 10:00\n",
+			"CREATE TABLE t AS FROM read_csv(FILE, dates = 'mdy');", "month(d)"},
+		"deleted evidence": {unclear + "13/02/2024\n", "LOAD FILE INTO t; DELETE FROM t WHERE day(d) = 13;", "month(d)"},
+		"strict, with a key": {unclear,
+			dmy + "ALTER TABLE t SET (strict = true); ALTER TABLE t ADD PRIMARY KEY (d);", "month(d)"},
+		"materialized": {unclear + "13/02/2024\n", `LOAD FILE INTO u;
+			CREATE MATERIALIZED VIEW t AS SELECT d, [d] l FROM u WHERE day(d) < 13; DELETE FROM u;`,
+			"month(d), month(l[1])"},
+		"amounts": {amounts, "LOAD FILE INTO t;", "p + 0, q + 0, w + 0"},
+		"amounts with the other separator": {"p;q\n1.250;1,5\n2.500;2,25\n",
+			"LOAD FILE INTO t; INSERT INTO t VALUES ('1.5', '1.5');", "p + 0, q + 0"},
+		"whole amounts": {"p;q\n1.250;1,5\n2.500;2,25\n", "LOAD FILE INTO t;", "sum(p) OVER ()"},
+		"declared amounts": {"", "CREATE TABLE t (a AMOUNT); INSERT INTO t VALUES ('1.250'), ('(3)'), ('1,250');",
+			"a + 0"},
+		"intervals":   {"i\n-1h30m\n-1h30m ago\n", "CREATE TABLE t (i INTERVAL); COPY t FROM FILE (HEADER);", "epoch(i)"},
+		"differences": {"a,b\n2024-01-02 12:00,2024-01-01 00:00\n", "CREATE TABLE t AS SELECT a - b i FROM FILE;", "i + 1"},
+		"nested amounts": {amounts, "CREATE TABLE t AS SELECT [p] p, {q: q, w: w} s FROM FILE;",
+			"p[1] + 0, s.q + 0, s.w + 0"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			file := filepath.Join(t.TempDir(), "f.csv")
+			write(t, file, c.file)
+			objects := "SET dialect = standard;" + strings.ReplaceAll(c.objects, "FILE", quoteString(file))
+			query := "SET dialect = standard; SELECT *, " + c.meaning + " FROM t;"
+			want := p.outputOf(t, objects+query)
+			for _, dialect := range dialects {
+				set := "SET dialect = " + dialect + ";\n"
+				dump := p.outputOf(t, objects+set+".dump")
+				if got := p.outputOf(t, dump+query); got != want {
+					t.Errorf("got\n%s\nwant\n%s\nafter\n%s", got, want, dump)
+				}
+			}
+		})
+	}
+}
+
+func TestADumpDeclaresNoOrderThatTheRowsShow(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "f.csv")
+	write(t, file, "d\n01/02/2024\n13/02/2024\n")
+	if dump := newProgram(t).outputOf(t, "LOAD '"+file+"' INTO t;\n.dump"); strings.Contains(dump, "SPELLING") {
+		t.Errorf("got\n%s", dump)
+	}
+}
+
+func TestADumpWarnsOfDatesThatMayBecomeValid(t *testing.T) {
+	t.Parallel()
+	p, file := newProgram(t), filepath.Join(t.TempDir(), "f.csv")
+	write(t, file, "odd,unclear\n2024-01-01,01/02/2024\n2024-01-02,03/04/2024\n13/02/2024,03/04/2024\n")
+	_, stderr, _ := p.run("-e", "LOAD '"+file+"' INTO t", "-e", ".dump")
+	if !strings.Contains(stderr, "day and month in t.odd") || strings.Contains(stderr, "in t.unclear") {
+		t.Errorf("got %q", stderr)
+	}
+}
+
+func TestTheClausesOfADumpCheckTheirInput(t *testing.T) {
+	t.Parallel()
+	p := newProgram(t)
+	for _, column := range []string{
+		"DATE SPELLING", "DATE SPELLING dmy", "DATE SPELLING 'soon'", "DATE SPELLING 'comma'", "INT SPELLING 'dmy'",
+		"AMOUNT SPELLING 'dmy'", "AMOUNT SPELLING 'point comma'", "DATE SPELLING 'dmy, dmy'",
+		"MAP(DATE, DATE) SPELLING 'dmy'",
+	} {
+		_, stderr, code := p.run("-e", "CREATE TABLE t (c "+column+")")
+		if code == exitOK || !strings.Contains(stderr, "SPELLING must") {
+			t.Errorf("%s: got %q", column, stderr)
+		}
+	}
+	const script = `SET dialect = standard; CREATE TABLE t (l DATE[]);
+		INSERT /* from a dump */ INTO t VALUES ('["2024-01-02'); SELECT count(l) FROM t;`
+	if got := p.outputOf(t, script); got != "0\n" {
+		t.Errorf("a list that is no JSON was stored: %q", got)
+	}
+}

@@ -40,7 +40,8 @@ func IsUnversioned(statement string) bool {
 
 // Dumped ends a statement of a dump that adds a constraint, but comes before Unversioned. Such a
 // statement trusts the rows to have passed all CHECKs and unique indexes: they did so at another
-// time, in another zone or with other macros.
+// time, in another zone or with other macros. After the word INSERT, it says that times and amounts
+// are spelled as their columns read them.
 const Dumped = " /* from a dump */"
 
 // IsDumped reports whether a statement ends with Dumped.

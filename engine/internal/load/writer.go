@@ -141,6 +141,9 @@ func (t *Writer) From(col int, k sqltype.Kind) { t.conformer.From(col, k) }
 // stay as they are.
 func (t *Writer) Unchanged(col int) { t.conformer.SetUnchanged(col) }
 
+// Dumped says that the rows come from a dump, whose times and amounts stay as they are.
+func (t *Writer) Dumped() { t.conformer.SetDumped() }
+
 // Conform replaces the first of cols by what the table will store for them. If it is called for
 // some rows, it must be called for all, before they are added.
 func (t *Writer) Conform(cols []*vector.Vec) error {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/pg/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -49,7 +50,7 @@ func (d *dump) addTable(t *cluster.Table) error {
 		}
 	}
 	inline.Checks, inline.ForeignKeys = nil, nil
-	d.add(mode, "CREATE TABLE "+name+" "+definitionText(mode.dialect, columns, inline))
+	d.add(mode, "CREATE TABLE "+name+" "+definitionText(mode.dialect, columns, inline, d.spellings(t)))
 	if !stored.Strict && slices.ContainsFunc(columns.Kinds, sqltype.Kind.HasEnums) {
 		Warn(d.ctx, "the dump makes "+t.Name()+" a strict table, because it has an enum; "+
 			"it then refuses values that do not fit their types. BACKUP keeps it as it is")
@@ -117,87 +118,102 @@ func widenReals(t sqltype.Type) sqltype.Type {
 
 // addRows adds the beginning of an INSERT, and the query for its rows.
 func (d *dump) addRows(t *cluster.Table, columns sqltype.Schema, mode scriptMode) {
+	text := "INSERT INTO "
 	// Only the standard dialect keeps the spelling of times, applies no zone to them, and takes all
 	// that a load leaves among them: n/a, nanoseconds.
-	if slices.ContainsFunc(columns.Kinds, sqltype.Kind.HasTimes) {
-		mode.dialect = syntax.Standard
+	if slices.ContainsFunc(columns.Kinds, sqltype.Kind.HasSpelledValues) {
+		mode.dialect, text = syntax.Standard, dumpedInsert+" INTO "
 	}
-	text := "INSERT INTO " + dumpedName(t.Name())
+	text += dumpedName(t.Name())
 	if schema := t.Schema(); slices.ContainsFunc(schema.Columns, isIdentity) || catalog.IsMaterialized(&schema) {
 		text += " OVERRIDING SYSTEM VALUE"
 	}
 	d.add(mode, text+" VALUES")
 	step := d.script[len(d.script)-1]
-	step[1] = "SELECT " + withScales(columns) + " FROM " + names.Quote(names.Absolute(t.Name()), sqltext.QuoteName)
+	step[1] = "SELECT " + selectList(columns) + " FROM " + names.Quote(names.Absolute(t.Name()), sqltext.QuoteName)
 	var asWritten []string
-	for col, c := range columns.Columns {
-		switch k := columns.Kinds.At(col); {
-		case !k.Of.IsTime():
-		case !k.Order.Known() || d.showsOrder(t, col):
+	for col, k := range columns.Kinds {
+		if k.Of.IsTime() {
 			asWritten = append(asWritten, strconv.Itoa(col+1))
-		default:
-			Warn(d.ctx, "the dump spells the times in "+t.Name()+"."+c.Name+
-				" with the year first, since their first rows do not show the order of day and month")
+		}
+		if k.Of.IsTime() && !k.Order.Known() && ordersIn(t, col)&^times.ShortYears != 0 {
+			Warn(d.ctx, "a replay may find an order of day and month in "+t.Name()+"."+columns.Columns[col].Name+
+				", and then reads dates that are invalid now; BACKUP keeps them as they are")
 		}
 	}
 	step[2] = strings.Join(asWritten, " ")
 }
 
-// withScales returns the select list for the rows of a table. A result lacks the scale of each
-// DECFLOAT, so these become texts.
-func withScales(columns sqltype.Schema) string {
-	if !slices.ContainsFunc(columns.Kinds, func(k sqltype.Kind) bool { return k.AnyScale }) {
-		return "*"
-	}
-	list := make([]string, len(columns.Columns))
+// dumpedInsert begins an INSERT whose times and amounts are spelled as their columns read them, so
+// that they need no conversion.
+const dumpedInsert = "INSERT" + sqltext.Dumped
+
+// selectList returns the one for the rows of a table. A result lacks the scale of each DECFLOAT,
+// and a client respells amounts and intervals, so these become texts.
+func selectList(columns sqltype.Schema) string {
+	list, hasTexts := make([]string, len(columns.Columns)), false
 	for i, c := range columns.Columns {
-		list[i] = sqltext.QuoteName(c.Name)
-		if columns.Kinds.At(i).AnyScale {
-			list[i] = "CASE WHEN " + list[i] + " IS NOT NULL THEN TO_JSON(" + list[i] + ") END"
+		name := sqltext.QuoteName(c.Name)
+		switch k := columns.Kinds.At(i); {
+		case k.AnyScale:
+			list[i] = "CASE WHEN " + name + " IS NOT NULL THEN TO_JSON(" + name + ") END"
+		case k.Of == column.Amount, k.Of == column.Interval:
+			list[i] = name + " || ''"
+		default:
+			list[i] = name
 		}
+		hasTexts = hasTexts || list[i] != name
+	}
+	if !hasTexts {
+		return "*"
 	}
 	return strings.Join(list, ", ")
 }
 
-// showsOrder reports whether the times in a column of t would tell a new table whether their day or
-// their month comes first, as far as they need that. It leaves errors to the query for the rows.
+// spellings returns, by column, those that a copy of t must declare to read its texts alike.
+func (d *dump) spellings(t *cluster.Table) map[int]string {
+	all := map[int]string{}
+	for col, k := range t.Kinds() {
+		if !k.Of.IsTime() || k.Order.Known() && !d.showsOrder(t, col) {
+			all[col] = k.Type().Spelling()
+		}
+	}
+	return all
+}
+
+// showsOrder reports whether the first INSERT would give a column of times the order of day and
+// month that it has in t, and no later one another. It leaves errors to the query for the rows.
 func (d *dump) showsOrder(t *cluster.Table, col int) bool {
-	order, isStrict := t.Kinds().At(col).Order, t.Schema().Strict
-	var hasUnclear, hasOthers bool
+	order := t.Kinds().At(col).Order
+	if ordersIn(t, col)|order != order {
+		return false
+	}
+	var shown times.Order
 	rows := 0
-	for chunk := range t.Chunks() {
+	for chunk := 0; chunk < t.Chunks() && rows < sqltext.FirstInsertRows; chunk++ {
 		a, err := t.Column(task.Once(d.ctx), chunk, col)
 		if err != nil {
 			return false
 		}
 		a = a.Texts()
-		for row := range a.N {
-			v := a.Value(row)
+		for row := range min(a.N, sqltext.FirstInsertRows-rows) {
+			if own := times.OrdersOf(a.Value(row).Str); own.Known() {
+				shown |= own
+			}
 			rows++
-			switch {
-			case !v.Valid:
-			case times.OrdersOf(v.Str)&^times.ShortYears == order&^times.ShortYears:
-				return !isStrict || !hasUnclear || rows <= sqltext.FirstInsertRows
-			case needsOrder(v.Str, order):
-				hasUnclear = true
-			default:
-				hasOthers = true
-			}
-			if hasUnclear && hasOthers { // among dates in ISO form, an unclear one would be invalid
-				return false
-			}
 		}
 	}
-	return !hasUnclear
+	return shown == order
 }
 
-// needsOrder reports whether a text is a time only in some order, such as that of its column.
-func needsOrder(text string, order times.Order) bool {
-	if _, ok := times.Parse(text, 0); ok {
-		return false
+// ordersIn returns the orders of day and month that the rows of a column show, also deleted ones.
+func ordersIn(t *cluster.Table, col int) (orders times.Order) {
+	for chunk := range t.Chunks() {
+		if n := t.ChunkStats(chunk, col).Times; n != nil {
+			orders |= n.Orders
+		}
 	}
-	_, ok := times.Parse(text, order)
-	return ok || times.OrdersOf(text) != 0
+	return orders
 }
 
 // addView adds a view, which may be materialized.

@@ -32,7 +32,7 @@ func showCreate(ctx context.Context, now cluster.Snapshot, d syntax.Dialect, t p
 			view = s.Materialized.Query
 		}
 	}
-	text := "CREATE TABLE " + syntax.Name(t.Name()) + " " + definitionText(d, columns, s)
+	text := "CREATE TABLE " + syntax.Name(t.Name()) + " " + definitionText(d, columns, s, nil)
 	if view != "" {
 		query := redact(now, view)
 		text = viewText(t.Name(), query)
@@ -79,11 +79,15 @@ func columnText(d syntax.Dialect, name string, t sqltype.Type, strict bool) stri
 	return syntax.Name(name) + " " + t.NameIn(0)
 }
 
-// definitionText returns what follows the name in CREATE TABLE.
-func definitionText(d syntax.Dialect, columns sqltype.Schema, s cluster.Schema) string {
+// definitionText returns what follows the name in CREATE TABLE. spellings has those that
+// columns declare, by their index.
+func definitionText(d syntax.Dialect, columns sqltype.Schema, s cluster.Schema, spellings map[int]string) string {
 	var parts, options []string
 	for i, c := range s.Columns {
 		text := columnText(d, columns.Columns[i].Name, columns.Type(i), s.Strict)
+		if spellings[i] != "" {
+			text += " SPELLING " + syntax.QuoteString(spellings[i])
+		}
 		switch {
 		case isIdentity(c):
 			when := map[cluster.Identity]string{cluster.IdentityAlways: "ALWAYS", cluster.IdentityByDefault: "BY DEFAULT"}[c.Identity]

@@ -330,8 +330,18 @@ func (s *statement) bindChange(q *syntax.Query) (*sql.Bound, error) {
 	})
 }
 
+// isDumped reports whether the statement begins with dumpedInsert. Under EXECUTE, the position of
+// its table is that in another text.
+func (m *modifier) isDumped() bool {
+	beforeTable := m.text[:min(max(m.st.Table.Pos, 0), len(m.text))]
+	return m.st.OnlyValues() && strings.Contains(beforeTable, dumpedInsert)
+}
+
 // describeRows tells the writer what is known of the values that it will get.
 func (m *modifier) describeRows() {
+	if m.isDumped() {
+		m.w.Dumped()
+	}
 	for col := 0; m.Width > 0 && col < len(m.target.Columns); col++ {
 		if m.Unchanged != nil && m.Unchanged[col] {
 			m.w.Unchanged(col)

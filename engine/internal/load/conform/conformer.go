@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/types/jsontext"
 	"github.com/eau2db/eau2/internal/types/shapes"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/internal/types/times"
@@ -46,6 +47,7 @@ type Conformer struct {
 	lacks func(col int) bool // the column does not come from that file
 
 	unchanged map[int]bool          // see SetUnchanged
+	isDumped  bool                  // see SetDumped
 	converted []int                 // see SetConverted
 	widths    map[int]*sqltype.Tree // the full types of the nested columns that a query has made
 
@@ -117,6 +119,19 @@ func (c *Conformer) SetUnchanged(col int) {
 	}
 }
 
+// SetDumped is SetUnchanged for all columns with times or amounts, but nested values must be JSON.
+func (c *Conformer) SetDumped() {
+	if c == nil {
+		return
+	}
+	c.isDumped = true
+	for col, k := range c.Kinds {
+		if k.HasSpelledValues() {
+			c.SetUnchanged(col)
+		}
+	}
+}
+
 // Unchanged returns the columns of SetUnchanged.
 func (c *Conformer) Unchanged() []int {
 	if c == nil {
@@ -141,7 +156,7 @@ func (c *Conformer) chunk(given sor.Chunk, found *readoptions.Findings) ([]*colu
 	arrays := slices.Clone(given.Arrays)
 	for col := range c.Columns {
 		a := *arrays[col]
-		if !c.mayChange(col, &a) || !AddDict(&a, col, given.Dicts) {
+		if !c.mayChange(col, &a, given.Dicts) || !AddDict(&a, col, given.Dicts) {
 			continue
 		}
 		stored, err := c.column(col, &a, at(given.Spellings, col), at(given.Admitted, col), found)
@@ -166,13 +181,15 @@ func at[T any](all []T, i int) (element T) {
 }
 
 // mayChange reports whether an array needs a look at all.
-func (c *Conformer) mayChange(col int, a *column.Array) bool {
+func (c *Conformer) mayChange(col int, a *column.Array, dicts []*column.DictBuilder) bool {
 	t := c.Type(col)
 	switch {
 	case a.Type != t.Storage:
 		return c.casts // else Commit refuses it
-	case c.unchanged[col], a.Stats.Nulls == int64(a.N):
+	case a.Stats.Nulls == int64(a.N):
 		return false
+	case c.unchanged[col]:
+		return c.isDumped && t.IsNested() && AddDict(a, col, dicts) && !allStrings(a, jsontext.Valid)
 	case t.IsOnly(column.String):
 		return c.isStrict && c.w.Declared(col).Name != ""
 	}

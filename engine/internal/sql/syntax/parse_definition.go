@@ -106,7 +106,10 @@ func (p *parser) newColumn(usage string) (c Alteration, err error) {
 	if named, _ := sqltype.Lookup(p.raw(p.i), sqltype.OfColumns); named.Serial {
 		c.Parts = []Alteration{{Action: AddIdentity, Name: c.Name, Start: 1}}
 	}
-	for err = p.columnType(&c); err == nil && p.i < p.end && p.startsPart(p.i); {
+	if err = p.columnType(&c); err == nil && p.accept("spelling") {
+		err = p.spelling(&c)
+	}
+	for err == nil && p.i < p.end && p.startsPart(p.i) {
 		if p.isNamed(p.i) && p.is(p.i+2, "default", "generated") {
 			p.i += 2
 		}

@@ -19,3 +19,17 @@ func (p *parser) dump() (Statement, error) {
 	}
 	return p.finish(st, usage)
 }
+
+// spelling reads what follows the SPELLING after the type of a column: see sqltype.Type.Spelling.
+func (p *parser) spelling(c *Alteration) error {
+	ok := p.i < p.end && p.isString(p.i)
+	if ok {
+		c.Type, ok = c.Type.WithSpelling(p.value(p.i))
+	}
+	if !ok {
+		return p.Errorf(p.i, "write DATE SPELLING 'dmy', or AMOUNT SPELLING 'comma'",
+			"SPELLING must fit the dates and amounts of column %s", c.Name.Name)
+	}
+	p.i++
+	return nil
+}
