@@ -52,8 +52,15 @@ func hasSameWords(a, b string) bool {
 	return digits.ReplaceAllString(a, "") == digits.ReplaceAllString(b, "")
 }
 
-// changesBetween returns the differences of two results. Warnings that differ only in numbers, or
-// are reworded, are one change, and others are two.
+var example = regexp.MustCompile(`such as "([^"]*)"`)
+
+// hasOtherExample reports whether two warnings differ only in the value that they show.
+func hasOtherExample(a, b string) bool {
+	return a != b && example.ReplaceAllString(a, "") == example.ReplaceAllString(b, "")
+}
+
+// changesBetween returns the differences of two results. Warnings that differ only in numbers or
+// examples, or are reworded, are one change, and others are two.
 func changesBetween(before, now loaded) (all []change) {
 	if now.err != "" {
 		return []change{{of: ofError, now: now.err}}
@@ -72,7 +79,9 @@ func changesBetween(before, now loaded) (all []change) {
 	added := without(now.warnings, before.warnings)
 	for _, gone := range without(before.warnings, now.warnings) {
 		c := change{of: ofWarning, before: gone}
-		isAlike := func(w string) bool { return hasSameWords(gone, w) || isReworded(gone, w) }
+		isAlike := func(w string) bool {
+			return hasSameWords(gone, w) || hasOtherExample(gone, w) || isReworded(gone, w)
+		}
 		if i := slices.IndexFunc(added, isAlike); i >= 0 {
 			c.now = added[i]
 			added = slices.Delete(added, i, i+1)

@@ -111,6 +111,11 @@ var intentions = []intention{
 	{"An INSERT in postgres warns of a file with too few columns", func(l *load, c change) bool {
 		return l.way == byInsert && l.dialect == "postgres" && c.addsWarning("too few columns")
 	}},
+	{"show numbers as written", func(l *load, c change) bool {
+		shown := example.FindStringSubmatch(c.now)
+		isWritten := shown != nil && strings.Contains(l.text, shown[1])
+		return c.of == ofWarning && isWritten && hasOtherExample(c.before, c.now)
+	}},
 	{"Warnings of a load about values name the line", func(l *load, c change) bool {
 		isSummary := l.text == "1e400" && c.dropsWarning("became NULL in 1 row")
 		return isSummary || c.of == ofWarning && isReworded(c.before, c.now)
