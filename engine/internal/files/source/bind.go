@@ -266,7 +266,7 @@ func streams(n plan.Node, t plan.Table, few bool) bool {
 
 func (s *Files) entry(st *stream) *entry {
 	key, _ := st.key() // the sample has had one
-	return s.Cache.entry(key, st.path)
+	return s.Cache.entry(key, st.path, st.stamp)
 }
 
 // wasStreamed reports whether a query has streamed the files of st, as they are now, to their end.

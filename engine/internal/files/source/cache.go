@@ -61,7 +61,8 @@ type entry struct {
 	division atomic.Pointer[division]   // that of the last share, or nil
 
 	// The mu of Cache guards these.
-	local      *localFiles // the files as they were last read, or nil
+	stamp      sor.Stamp   // that of the file when it was last used
+	local      *localFiles // the files as they were then, or nil
 	cached     *cached     // nil if there is none
 	pending    *sampled    // the files to load when the engine is idle, or nil
 	pendingUse int         // the number of the use that asked for that
@@ -118,7 +119,7 @@ func (c *Cache) text(ctx context.Context, set fileSet, some *projection) (Table,
 	if err != nil {
 		return nil, nil, err
 	}
-	f := c.entry(key, path)
+	f := c.entry(key, path, stamp)
 	select {
 	case f.lock <- struct{}{}:
 		defer func() { <-f.lock }()
@@ -276,24 +277,29 @@ func (c *Cache) columnFile(ctx context.Context, path string, how *sor.Options, t
 		k.columns.Incomplete = &c.idle.wanted
 	}
 	k.columns.EvictUnused = func(since time.Time) bool { return c.evictUnused(since, k) }
-	t, _, err := c.add(ctx, c.entry(key, stamped), k)
+	t, _, err := c.add(ctx, c.entry(key, stamped, stamp), k)
 	columns, _ := t.(*columnfile.File)
 	return columns, err
 }
 
-// entry returns the entry with a key. If there is none, it makes one for the files of a path.
-func (c *Cache) entry(key, path string) *entry {
+// entry returns the entry with a key, for the files of a path, which have a stamp. If there is
+// none, it makes one.
+func (c *Cache) entry(key, path string, stamp sor.Stamp) *entry {
 	c.mu.Lock()
 	f := c.files[key]
+	isCurrent := f != nil && f.stamp == stamp
 	c.uses++ // the file that was used last may be evicted for this one
 	c.mu.Unlock()
-	if f != nil {
+	if isCurrent {
 		return f
 	}
-	f = &entry{key: key, lock: make(chan struct{}, 1), local: localFilesOf(path)}
+	local := localFilesOf(path)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.insert(f)
+	f = c.insert(&entry{key: key, lock: make(chan struct{}, 1), local: local})
+	f.stamp = stamp
+	f.follow(local)
+	return f
 }
 
 // insert adds f unless there is an entry with its key, and returns the one that c then has. The

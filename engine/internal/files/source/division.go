@@ -64,7 +64,7 @@ func (c *Cache) divisionOf(ctx context.Context, f *file, count int) (*division, 
 	if err != nil {
 		return nil, err
 	}
-	cached := &c.entry(key, f.path).division
+	cached := &c.entry(key, f.path, stamp).division
 	if known := cached.Load(); known != nil && known.stamp == stamp && known.count == count {
 		return known, nil
 	}

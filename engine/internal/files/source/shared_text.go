@@ -89,7 +89,7 @@ func (c *Cache) rangeSize(l *textLayout) int64 {
 // returns nil if one node must read them, which will also report any error.
 func (c *Cache) shareText(ctx context.Context, s *sample, cols []int) (*textTable, *losses) {
 	key, _ := s.key() // the sample has had one
-	known, version := &c.entry(key, s.path).layout, versionOf(s.path, nil)
+	known, version := &c.entry(key, s.path, s.stamp).layout, versionOf(s.path, nil)
 	l := known.Load()
 	if l == nil || l.version != version {
 		l = c.layoutOf(ctx, s, version, false)

@@ -66,6 +66,18 @@ func (l *localFiles) isStale() bool {
 	return !regular || digest != l.digest
 }
 
+// follow releases what f has of other versions of its files than now, which may be nil. The sweep
+// then checks now, and so keeps what statements note about it. The caller must hold the cache's mu.
+func (f *entry) follow(now *localFiles) {
+	if f.local == nil || now == nil || f.local.digest == now.digest {
+		return
+	}
+	if f.cached != nil {
+		_ = f.release() // releasing a table that was only read loses nothing
+	}
+	f.local, f.pending = now, nil
+}
+
 // sweepLater makes sure that a sweep will check l, which may be nil. The caller must hold c.mu.
 func (c *Cache) sweepLater(l *localFiles) {
 	if l != nil && c.sweeper == nil && !c.closed {

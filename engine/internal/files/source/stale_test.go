@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -49,4 +50,32 @@ func TestFilesThatAreGoneLeaveTheCache(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestTheSweepKeepsWhatAQueryHasNotedAfterAChange(t *testing.T) {
+	text := "id,note\n" + strings.Repeat("1,"+strings.Repeat("n", 1000)+"\n", 18_000) // enough to be streamed
+	file, now := WriteFile(t, "f.csv", text), time.Now()
+	synctest.Test(t, func(t *testing.T) {
+		<-time.After(time.Until(now) + time.Hour) // so that both versions of the file are settled
+		e, sum := OpenEngine(t, engine.Options{}), "SELECT SUM(id) FROM '"+file+"'"
+		_, end, err := Core(e).Begin(t.Context()) // so that the engine is not idle before the sweep
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer end()
+		RowsOf(t, e, sum)
+		if err := os.WriteFile(file, []byte(text+"5,more\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		RowsOf(t, e, sum)
+		<-time.After(time.Minute)
+		end()
+		<-time.After(time.Minute)
+		if !Core(e).HasCached(file) {
+			t.Error("the idle engine has not loaded the new version")
+		}
+		if got := RowsOf(t, e, sum)[0][0].Int; got != 18_005 {
+			t.Errorf("the sum is %d", got)
+		}
+	})
 }
