@@ -88,14 +88,26 @@ func TestSleepersHoldUpNobody(t *testing.T) {
 	RunAll(t, e, longList)
 }
 
-// startHog runs a statement that keeps most of the memory and computes until stop is called.
-func startHog(t *testing.T, e *Engine) (stop func()) {
+// hog is a statement that computes without end, and keeps at least some bytes.
+type hog struct {
+	query string
+	bytes int64
+}
+
+var (
+	smallHog = hog{"SELECT COUNT(*) FROM RANGE(1000000000000) a(i) " +
+		"JOIN (SELECT i * 1000003 k FROM RANGE(200000) r(i)) b ON a.i * 3 + 1 = b.k", 9 << 20}
+	// Beside this one, longList does not fit even with the overdraft.
+	largeHog = hog{"SELECT COUNT(*), GROUP_CONCAT(CASE WHEN i < 260000 THEN 'the row with the number ' || i END) " +
+		"FROM RANGE(1000000000000) r(i)", 19 << 20}
+)
+
+// start returns when h has its memory. It runs until stop is called.
+func (h hog) start(t *testing.T, e *Engine) (stop func()) {
 	ctx, cancel := context.WithCancel(t.Context())
 	var running sync.WaitGroup
-	running.Go(func() {
-		_ = ErrorOf(e.Query(ctx, "SELECT COUNT(*) FROM RANGE(1000000000000) a(i) JOIN (SELECT i * 1000003 k FROM RANGE(200000) r(i)) b ON a.i * 3 + 1 = b.k"))
-	})
-	WaitFor(t, func() bool { used, _ := e.MemoryUsed(); return used > sharedMemory/4 })
+	running.Go(func() { _ = ErrorOf(e.Query(ctx, h.query)) })
+	WaitFor(t, func() bool { used, _ := e.MemoryUsed(); return used >= h.bytes })
 	return func() {
 		cancel()
 		running.Wait()
@@ -104,7 +116,7 @@ func startHog(t *testing.T, e *Engine) (stop func()) {
 
 func TestAWaitForMemoryIsVisibleAndCanBeEnded(t *testing.T) {
 	e := OpenEngine(t, Options{Memory: sharedMemory, Threads: 2})
-	stop := startHog(t, e)
+	stop := largeHog.start(t, e)
 	defer stop()
 	waiting := func() (id string) {
 		WaitFor(t, func() bool {

@@ -23,15 +23,17 @@ func TestAQueryRunsBesideAnEndlessOneAndThoseThatWaitForIt(t *testing.T) {
 	for _, q := range queries {
 		want = append(want, Text(t, e, q, false))
 	}
-	stop := startHog(t, e)
+	stop := smallHog.start(t, e)
 	defer stop()
 	ctx, cancel := context.WithCancel(t.Context())
 	var waiting sync.WaitGroup
 	defer waiting.Wait()
 	defer cancel()
+	tooLong := strings.Replace(longList, "130000", "260000", 1) // it fits only alone
 	for range 2 {
-		waiting.Go(func() { _ = ErrorOf(e.Query(ctx, longList)) })
+		waiting.Go(func() { _ = ErrorOf(e.Query(ctx, tooLong)) })
 	}
+	WaitFor(t, func() bool { return e.Waits().ForMemory == 2 })
 	for i, q := range queries {
 		if got := Text(t, e, q, false); got != want[i] {
 			t.Errorf("%s: %s", q, Head(got))
@@ -166,7 +168,7 @@ func TestAnIdleCursorTakesLittleDiskAndMemory(t *testing.T) {
 				t.Fatal(err, rows.Err())
 			}
 			defer rows.Close()
-			stop := startHog(t, e)
+			stop := smallHog.start(t, e)
 			RunAll(t, e, manyGroups) // lacks memory
 			stop()
 			if got := Text(t, e, longList, false); got != want {
