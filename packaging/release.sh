@@ -49,7 +49,7 @@ for platform in ${PLATFORMS:-linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 w
 		--prefix="$name/" --add-file="$(echo "$dir"/eau2sh*)" --add-file="$dir/THIRD_PARTY_NOTICES" HEAD LICENSE
 	if [ "$GOOS" = linux ]; then
 		(cd "$dir" && VERSION=$version ARCH=$GOARCH SOURCE_DATE_EPOCH=$(git log -1 --format=%ct) GOOS='' GOARCH='' \
-			$go run github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.49.2 package --packager deb --config ../../packaging/nfpm.yaml --target ..)
+			$go run github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0 package --packager deb --config ../../packaging/nfpm.yaml --target ..)
 	fi
 done
 cd dist
