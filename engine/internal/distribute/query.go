@@ -213,7 +213,7 @@ func (q *query) exclude(err error) error {
 		}
 	}
 	if q.failed[node] != nil {
-		return err
+		return forCaller(err, slices.Collect(maps.Values(q.tables))...)
 	}
 	q.failed[node] = err
 	for _, at := range q.tables {

@@ -123,9 +123,24 @@ func (r *replicas) usable(chunk int) ([]cluster.Member, error) {
 	}
 	err := errNoReplica(r.table, chunk)
 	for _, m := range r.holders[chunk] {
-		err = fmt.Errorf("%w; node %s: %w", err, m.String(), r.lost[m.ID])
+		err = fmt.Errorf("%w; node %s: %w", err, m.String(), forCaller(r.lost[m.ID], r))
 	}
 	return nil, err
+}
+
+// forCaller returns what a query on some tables reports for the error of a node. A node answers
+// ErrNoTable for any version that it lacks. To the caller that means that a table was dropped.
+func forCaller(err error, tables ...*replicas) error {
+	if !errors.Is(err, cluster.ErrNoTable) || slices.ContainsFunc(tables, (*replicas).isDropped) {
+		return err
+	}
+	return fmt.Errorf("%w: it lacks this version of the table", cluster.ErrUnavailable)
+}
+
+// isDropped reports whether the table is a stored one whose name this node no longer knows.
+func (r *replicas) isDropped() bool {
+	t, stored := r.table.(*cluster.Table)
+	return stored && !r.node.Snapshot().Has(t.Name())
 }
 
 func errNoReplica(t plan.Table, chunk int) error {

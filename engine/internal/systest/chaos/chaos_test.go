@@ -330,6 +330,7 @@ func (c *chaos) read(n *node, r *rand.Rand) {
 	} else {
 		answer, err = c.ask(n, text)
 	}
+	said := err
 	if errors.Is(err, engine.ErrNoTable) {
 		answer, err = noTable, nil
 	}
@@ -340,7 +341,7 @@ func (c *chaos) read(n *node, r *rand.Rand) {
 	found := slices.IndexFunc(may, func(m content) bool { return q.of(m) == answer })
 	switch {
 	case found < 0:
-		c.wrong("%s answers %s with %q, but %s has %v", n.name, text, answer, t.name, may)
+		c.wrong("%s answers %s with %q (error: %v), but %s has %v", n.name, text, answer, said, t.name, may)
 	case sure && q.of(may[len(may)-1]) != answer:
 		c.report.old(begun)
 	case found > 0 && sure && !apart && !c.parted.Load():

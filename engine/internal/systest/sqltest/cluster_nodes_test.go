@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -197,6 +198,36 @@ func TestANodeThatIsBehindIsAskedAgain(t *testing.T) {
 	}
 	if n := RowsOf(t, nodes[0], "SELECT COUNT(*), COUNT(DISTINCT row) FROM t")[0]; n[1].Int != 400 {
 		t.Error("the answer is", n)
+	}
+}
+
+// A node that was cut off asks for a version of a table that the others have replaced since.
+func TestOnlyADroppedTableIsReportedAsMissing(t *testing.T) {
+	t.Parallel()
+	for _, q := range []string{"FROM t WHERE w > 0", "SELECT COUNT(DISTINCT t.a) FROM t JOIN t u USING (row)"} {
+		for _, isDropped := range []bool{false, true} {
+			t.Run(fmt.Sprint(q, " ", isDropped), func(t *testing.T) {
+				t.Parallel()
+				nodes, table := OpenNodes(t, 3, 2, Options{Threads: 2}), RandomTable(NewRand(3), 400)
+				Core(nodes[0]).ChunkRows = 10
+				LoadTable(t, nodes[0], "t", WriteSoR(t, table), table.Columns)
+				drop := sync.OnceValue(func() error { return nodes[0].Drop(t.Context(), "t") })
+				for _, e := range nodes[1:] {
+					for kind := range Handlers(e) {
+						Core(e).Node.Handle(kind, func(context.Context, []byte, func([]byte) error) error {
+							if isDropped && drop() != nil {
+								t.Error(drop())
+							}
+							return cluster.ErrNoTable
+						})
+					}
+				}
+				err := ErrorOf(nodes[0].Query(t.Context(), q))
+				if err == nil || errors.Is(err, ErrNoTable) != isDropped {
+					t.Errorf("the error is %v", err)
+				}
+			})
+		}
 	}
 }
 
