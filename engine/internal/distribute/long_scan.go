@@ -23,8 +23,8 @@ func (r *replicas) assignStored(chunks []int) ([]part, error) {
 		return r.assignAmong(chunks, r.usable)
 	}
 	r.mu.Lock()
-	now := &replicas{table: r.table, holders: r.holders, lost: maps.Clone(r.lost)} // a failure may change r
-	now.silent = maps.Clone(r.silent)
+	now := &replicas{node: r.node, table: r.table, holders: r.holders} // a failure may change r
+	now.lost, now.silent = maps.Clone(r.lost), maps.Clone(r.silent)
 	r.mu.Unlock()
 	variant := fmt.Sprintf("%p %v %v %v", now.holders, now.lost, now.silent, r.slow) // all inputs
 	key := summary.Key{Name: "assignment", Variant: variant}

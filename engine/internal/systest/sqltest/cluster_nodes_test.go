@@ -15,6 +15,7 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
+	"github.com/eau2db/eau2/internal/tables/summary"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
@@ -204,11 +205,19 @@ func TestANodeThatIsBehindIsAskedAgain(t *testing.T) {
 // A node that was cut off asks for a version of a table that the others have replaced since.
 func TestOnlyADroppedTableIsReportedAsMissing(t *testing.T) {
 	t.Parallel()
-	for _, q := range []string{"FROM t WHERE w > 0", "SELECT COUNT(DISTINCT t.a) FROM t JOIN t u USING (row)"} {
+	const join = "SELECT COUNT(DISTINCT t.a) FROM t JOIN t u USING (row)"
+	for _, c := range []struct {
+		query string
+		rows  int
+	}{
+		{"FROM t WHERE w > 0", 400},
+		{join, 400},
+		{join, 25 * summary.GroupChunks}, // a chunk gets about 20 rows, so the assignment is cached
+	} {
 		for _, isDropped := range []bool{false, true} {
-			t.Run(fmt.Sprint(q, " ", isDropped), func(t *testing.T) {
+			t.Run(fmt.Sprint(c, " ", isDropped), func(t *testing.T) {
 				t.Parallel()
-				nodes, table := OpenNodes(t, 3, 2, Options{Threads: 2}), RandomTable(NewRand(3), 400)
+				nodes, table := OpenNodes(t, 3, 2, Options{Threads: 2}), RandomTable(NewRand(3), c.rows)
 				Core(nodes[0]).ChunkRows = 10
 				LoadTable(t, nodes[0], "t", WriteSoR(t, table), table.Columns)
 				drop := sync.OnceValue(func() error { return nodes[0].Drop(t.Context(), "t") })
@@ -222,8 +231,8 @@ func TestOnlyADroppedTableIsReportedAsMissing(t *testing.T) {
 						})
 					}
 				}
-				err := ErrorOf(nodes[0].Query(t.Context(), q))
-				if err == nil || errors.Is(err, ErrNoTable) != isDropped {
+				err := ErrorOf(nodes[0].Query(t.Context(), c.query))
+				if errors.Is(err, ErrNoTable) != isDropped || !isDropped && !errors.Is(err, cluster.ErrUnavailable) {
 					t.Errorf("the error is %v", err)
 				}
 			})
