@@ -54,7 +54,7 @@ func (q *query) byKeyRanges(n *plan.Aggregate) plan.Node {
 			all.Ins = append(all.Ins, q.withScan(n, part))
 		}
 		if len(all.Ins) > 1 {
-			return partitionUnion{all}
+			return partitionUnion{all, n}
 		}
 	}
 	return nil

@@ -129,7 +129,7 @@ func (q *query) colocated(n *plan.Colocated, s sink) error {
 				q.narrowScan(scan, own, 1/float64(len(n.Owners.Nodes)))
 			}
 		}
-		return q.union(&plan.Union{Ins: []plan.Node{owned{n, n.Input}, n.Moved}}, s, true)
+		return q.union(&plan.Union{Ins: []plan.Node{owned{n, n.Input}, n.Moved}}, s)
 	}
 	strays, bounds := n.Strays(q.opt.Chunks[n.Input.(*plan.Scan)], q.opt.Node)
 	q.lowerBounds = map[*plan.Scan]*lowerBound{}

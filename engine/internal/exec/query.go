@@ -37,9 +37,9 @@ type query struct {
 	pruner         *pruner                        // prunes the next scan for a top-k
 	disk           *spillState                    // nil without a budget
 
-	result      plan.Node    // the operator whose rows go to a Stream, or nil
-	awaitReader func() error // see chanSink.awaitReader; may be nil
-	losses      *loss.Tally  // counts for the pipelines that end next; may be nil
+	result      plan.Node             // the operator whose rows go to a Stream, or nil
+	awaitReader func(plan.Node) error // see chanSink.awaitReader; may be nil
+	losses      *loss.Tally           // counts for the pipelines that end next; may be nil
 
 	given  Options     // opt before the query has changed it
 	checks *joinChecks // nil unless the plan has some
@@ -100,9 +100,14 @@ func (q *query) runPlan(n plan.Node, last func(plan.Node) sink) (err error) {
 	return q.feed(n, last(n))
 }
 
+const queryColumns = "the columns of a query" // the label in out-of-memory errors
+
+// rowBytes returns what the vectors of all workers take for each row of the batches of n.
+func (q *query) rowBytes(n plan.Node) int64 { return int64(plan.Size(n)*q.threads) * valueBytes }
+
 // reserveColumns waits until n may start, and chooses the rows of its batches.
 func (q *query) reserveColumns(n plan.Node) error {
-	m, bytes := q.opt.Memory, int64(plan.Size(n)*q.threads)*valueBytes
+	m, bytes := q.opt.Memory, q.rowBytes(n)
 	q.rows = cmp.Or(q.opt.Trial.BatchRows, vector.Size)
 	for m != nil && bytes*int64(q.rows) > m.limit/4 && q.rows > 1 { // the operators need memory, too
 		q.rows /= 2
@@ -118,7 +123,7 @@ func (q *query) reserveColumns(n plan.Node) error {
 		return err
 	}
 	for ; ; q.rows /= 2 {
-		err := m.Grow(bytes*int64(q.rows), "the columns of a query")
+		err := m.Grow(bytes*int64(q.rows), queryColumns)
 		if err == nil || q.rows == 1 || q.ctx.Err() != nil {
 			return err
 		}

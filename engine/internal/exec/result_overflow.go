@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/spool"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -86,14 +87,28 @@ func (c *chanSink) pushOverflow(b *vector.Batch) error {
 	return c.send(ctx, b, false)
 }
 
-// awaitReader is called before each input of a union, such as a partition of a sort that has
-// spilled. If the last has released its memory, the next begins only when the reader needs it.
-func (c *chanSink) awaitReader() error {
-	if c.overflow.rows == nil || c.q.job.Used() > c.memory.limit/reserveDivisor {
+// awaitReader is called before each part of n, such as a partition of a sort that has spilled. If
+// the last has released its memory, the next begins only when the reader needs it. Until then n and
+// its inputs have no vectors, so others may have the memory that is reserved for these.
+func (c *chanSink) awaitReader(n plan.Node) error {
+	if c.overflow.rows == nil {
 		return nil
 	}
-	defer c.overflow.close()
-	return c.sendOverflow(c.q.ctx, true)
+	q := c.q
+	unused := min(q.rowBytes(n), q.rowBytes(q.result)) * int64(q.rows)
+	if q.job.Used()-unused > c.memory.limit/reserveDivisor {
+		return nil
+	}
+	q.opt.Memory.Shrink(unused)
+	err := c.sendOverflow(q.ctx, true)
+	c.overflow.close()
+	if err == nil {
+		err = q.opt.Memory.Grow(unused, queryColumns)
+	}
+	if err != nil {
+		q.cancel(err) // or an operator above n would spill, and go on without the reservation
+	}
+	return err
 }
 
 // sendOverflow hands rows from the disk to the reader: all, or only while that has none.

@@ -309,10 +309,17 @@ func (p *spiller) counted(all *plan.Union) plan.Node {
 	for _, in := range all.Ins {
 		p.opt.Stats.alias(in, p.node)
 	}
-	return partitionUnion{all}
+	return partitionUnion{all, p.node}
 }
 
 // partitionUnion is a Union that EXPLAIN ANALYZE does not show as an operator.
-type partitionUnion struct{ *plan.Union }
+type partitionUnion struct {
+	*plan.Union
+	of plan.Node // the operator that it stands for
+}
 
-func (n partitionUnion) feed(q *query, s sink) error { return q.union(n.Union, s, false) }
+func (n partitionUnion) feed(q *query, s sink) error {
+	all := q.newConcatenation(n.of, s)
+	defer all.done()
+	return all.run(n.Union, nil)
+}

@@ -213,7 +213,7 @@ func (o *groupOverflow) emit(q *query, n plan.Node, b breaker, s sink) error {
 	}
 	all := o.spiller.partitions(n, []*spooled{rows}, 0)
 	q.opt.Stats.adopt(all, n)
-	return q.union(&plan.Union{Ins: []plan.Node{&finished{n, b}, all}}, s, false)
+	return partitionUnion{&plan.Union{Ins: []plan.Node{&finished{n, b}, all}}, n}.feed(q, s)
 }
 
 // finished is an operator whose breaker has taken all rows.

@@ -173,7 +173,7 @@ func (n *passes) useRanges(j *plan.Join) {
 }
 
 func (n *passes) feed(q *query, s sink) error {
-	all := q.newConcatenation(s)
+	all := q.newConcatenation(n.Node, s)
 	defer all.done()
 	step, parts := (n.used+n.count-1)/n.count, n.inputs[0].parts
 	least := max(n.used/maxPasses, 1)

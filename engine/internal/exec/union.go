@@ -11,9 +11,9 @@ import (
 // so the losses of such inputs are not added up.
 func (q *query) plannedUnion(n *plan.Union, s sink) error {
 	if i := slices.IndexFunc(n.Ins, joinsWarningSide); i >= 0 && slices.ContainsFunc(n.Ins[i+1:], joinsWarningSide) {
-		return q.overlapping(s).run(n, n)
+		return q.overlapping(n, s).run(n, n)
 	}
-	return q.union(n, s, true)
+	return q.union(n, s)
 }
 
 func joinsWarningSide(n plan.Node) bool {
@@ -23,35 +23,35 @@ func joinsWarningSide(n plan.Node) bool {
 	return slices.ContainsFunc(n.Inputs(), joinsWarningSide)
 }
 
-// union runs inputs that have different rows. observed says that their rows count for n.
-func (q *query) union(n *plan.Union, s sink, observed bool) error {
-	all := q.newConcatenation(s)
+// union runs inputs that have different rows.
+func (q *query) union(n *plan.Union, s sink) error {
+	all := q.newConcatenation(n, s)
 	defer all.done()
-	if observed {
-		return all.run(n, n)
-	}
-	return all.run(n, nil)
+	return all.run(n, n)
 }
 
 // concatenation runs several plans into one sink. The morsels of each are numbered after those of
 // the plans before.
 type concatenation struct {
 	q          *query
+	node       plan.Node // the operator whose rows the plans make
 	sink       *seqSink
 	stopped    bool   // the sink needs no more rows
 	next, done func() // see sumLosses
 }
 
-// newConcatenation returns one for s. The caller must finish s, and call done.
-func (q *query) newConcatenation(s sink) *concatenation {
-	c := q.overlapping(s)
+// newConcatenation returns one that runs the rows of n into s. The caller must finish s, and call
+// done.
+func (q *query) newConcatenation(n plan.Node, s sink) *concatenation {
+	c := q.overlapping(n, s)
 	c.next, c.done = q.sumLosses()
 	return c
 }
 
 // overlapping is newConcatenation for plans that may read the same rows. It needs no call of done.
-func (q *query) overlapping(s sink) *concatenation {
-	return &concatenation{q: q, sink: &seqSink{down: s, workers: make([]sinkWorker, q.threads)}, next: func() {}}
+func (q *query) overlapping(n plan.Node, s sink) *concatenation {
+	down := &seqSink{down: s, workers: make([]sinkWorker, q.threads)}
+	return &concatenation{q: q, node: n, sink: down, next: func() {}}
 }
 
 // run adds the inputs of n one after the other, and finishes the sink.
@@ -68,7 +68,7 @@ func (c *concatenation) run(n *plan.Union, to plan.Node) error {
 // the partitions of a spill. What the plan keeps in memory is released before the next one runs.
 func (c *concatenation) add(in, to plan.Node) error {
 	if c.q.awaitReader != nil {
-		if err := c.q.awaitReader(); err != nil {
+		if err := c.q.awaitReader(c.node); err != nil {
 			return err
 		}
 	}

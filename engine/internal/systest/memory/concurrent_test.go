@@ -50,10 +50,26 @@ func TestQueriesThatFitAloneNeitherFailNorSpillTogether(t *testing.T) {
 
 func TestOpenCursorsHoldUpNobody(t *testing.T) {
 	e := OpenEngine(t, Options{Memory: sharedMemory, Threads: 2})
+	readCursors(t, openCursors(t, e, sortedRows, testsize.Of(2, 20, 60)), 90000)
+	checkNothingLeft(t, e, 0)
+}
+
+func TestOpenCursorsWaitBetweenTheirPartitions(t *testing.T) {
+	const spills = "SELECT i, 'the row with the number ' || i FROM RANGE(400000) r(i) ORDER BY i * 7919 % 400001"
+	e := OpenEngine(t, Options{Memory: sharedMemory, Threads: 2})
+	cursors := openCursors(t, e, spills, testsize.Of(4, 4, 20))
+	// Nobody may have lacked the memory of the last one.
+	fewAreLarge := fmt.Sprintf("SELECT COUNT(*) <= 1 FROM (SHOW QUERIES) WHERE memory > %d", sharedMemory/8)
+	WaitFor(t, func() bool { return strings.HasSuffix(strings.TrimSpace(Text(t, e, fewAreLarge, false)), "true") })
+	readCursors(t, cursors, 400000)
+	checkNothingLeft(t, e, 0)
+}
+
+// openCursors reads the first row of a query count times, and runs longList after each.
+func openCursors(t *testing.T, e *Engine, query string, count int) (cursors []*Rows) {
 	want := Text(t, e, longList, false)
-	var cursors []*Rows
-	for range testsize.Of(2, 20, 60) {
-		rows, err := e.Query(t.Context(), sortedRows)
+	for range count {
+		rows, err := e.Query(t.Context(), query)
 		if err != nil || !rows.Next() {
 			t.Fatal(err, rows.Err())
 		}
@@ -62,18 +78,22 @@ func TestOpenCursorsHoldUpNobody(t *testing.T) {
 			t.Fatalf("beside %d cursors: %s", len(cursors), got)
 		}
 	}
+	return cursors
+}
+
+// readCursors checks the other rows of queries that sort count rows as sortedRows does.
+func readCursors(t *testing.T, cursors []*Rows, count int64) {
 	for _, rows := range cursors {
 		n := int64(1)
 		for ; rows.Next(); n++ {
-			if key := rows.Value(0).Int * 7919 % 90001; key < n || key > n+1 {
+			if key := rows.Value(0).Int * 7919 % (count + 1); key < n || key > n+1 {
 				t.Fatalf("row %d has the key %d", n, key)
 			}
 		}
-		if err := rows.Close(); err != nil || n != 90000 {
+		if err := rows.Close(); err != nil || n != count {
 			t.Errorf("%d rows, %v", n, err)
 		}
 	}
-	checkNothingLeft(t, e, 0)
 }
 
 func TestSleepersHoldUpNobody(t *testing.T) {
