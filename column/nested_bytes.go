@@ -351,13 +351,14 @@ func (r *nestedReader) lists(kind nodeKind, n int, rows []int32, valid []byte, d
 	all := int(off[n])
 	if rows != nil {
 		lists := rows
-		rows = []int32{}
+		picked := pickOffsets(make([]int32, len(lists)+1), off, selection{n: len(lists), rows: lists})
+		rows = make([]int32, 0, picked[len(lists)])
 		for _, list := range lists {
 			for at := off[list]; at < off[list+1]; at++ {
 				rows = append(rows, at)
 			}
 		}
-		off = pickOffsets(make([]int32, len(lists)+1), off, selection{n: len(lists), rows: lists})
+		off = picked
 	}
 	first := r.node(all, rows, depth-1)
 	if kind == listNode {

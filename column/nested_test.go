@@ -2,6 +2,7 @@ package column
 
 import (
 	"errors"
+	"runtime"
 	"testing"
 )
 
@@ -34,4 +35,54 @@ func FuzzReadNested(f *testing.F) {
 			a.Value(i)
 		}
 	})
+}
+
+const longLists, longListLength = 256, 1000
+
+// newLongLists returns lists of numbers that have more digits in later rows.
+func newLongLists() *Array {
+	off, numbers := []int32{0}, []int64(nil)
+	for row := range int64(longLists) {
+		for i := range int64(longListLength) {
+			numbers = append(numbers, row*row*1000+i)
+		}
+		off = append(off, int32(len(numbers)))
+	}
+	return NewList(off, nil, Ints(numbers, nil))
+}
+
+// allocatedBy returns the bytes that f allocates.
+func allocatedBy(f func()) int64 {
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	f()
+	runtime.ReadMemStats(&after)
+	return int64(after.TotalAlloc - before.TotalAlloc)
+}
+
+func TestTextsOfLongListsAreAllocatedOnce(t *testing.T) {
+	lists := newLongLists()
+	var texts *Array
+	if bytes := allocatedBy(func() { texts = lists.Texts() }); bytes > texts.Size()*3/2 {
+		t.Errorf("%d bytes are allocated for texts of %d", bytes, texts.Size())
+	}
+}
+
+func TestReadingSomeLongListsLeavesLittleGarbage(t *testing.T) {
+	frame, err := newLongLists().AppendBytes(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	rows := make([]int32, longLists/2)
+	for i := range rows {
+		rows[i] = int32(i)
+	}
+	var a *Array
+	bytes := allocatedBy(func() { a, err = new(Unpacker).Array(frame, rows) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	if bytes > 2*a.Size() {
+		t.Errorf("%d bytes are allocated for lists of %d", bytes, a.Size())
+	}
 }

@@ -172,11 +172,31 @@ func (f *Formatter) appendSpelled(dst []byte, i int, spelling string) []byte {
 	return dst
 }
 
+// estimateBytes returns about the length of the texts of all rows. For a large array it formats a
+// sample, because a buffer that grows by quarters leaves several times its size as garbage.
+func (f *Formatter) estimateBytes() int64 {
+	const largeWeight, sampleDistance = 1 << 20, 31
+	a := f.a
+	weight := a.Weight(0, a.N)
+	if weight < largeWeight || a.N < sampleDistance {
+		return weight / 2
+	}
+	var text []byte
+	var sampleBytes, sampleWeight int64
+	for i := sampleDistance / 2; i < a.N; i += sampleDistance {
+		text = f.Append(text[:0], i)
+		sampleBytes += int64(len(text))
+		sampleWeight += a.Weight(i, i+1)
+	}
+	ratio := min(float64(sampleBytes)/float64(sampleWeight), 2) // the sample may be unlike the rest
+	return int64(ratio * float64(weight+weight/16))
+}
+
 // nestedTexts is Texts for a nested array.
 func (a *Array) nestedTexts() *Array {
 	r := &Array{Type: String, Layout: Plain, N: a.N, Valid: a.Valid, Stats: a.Stats, Off: make([]int32, a.N+1), Transient: true}
-	r.Data = make([]byte, 0, a.Weight(0, a.N)/2)
 	f := NewFormatter(a)
+	r.Data = make([]byte, 0, f.estimateBytes())
 	for i := range a.N {
 		if !a.IsNull(i) {
 			r.Data = f.Append(r.Data, i)
