@@ -37,6 +37,9 @@ func encodeColumn(c cluster.Column, a *column.Array) ([]byte, error) {
 		dict = column.NewDictBuilder(0)
 	}
 	b := c.Declared.NewBuilder(a.Type, dict)
+	if a.Layout == column.Plain { // else the text is copied again as it grows, and by Finish
+		b.ReserveText(a.N, int(a.Off[a.N]-a.Off[0]))
+	}
 	for lo := 0; lo < a.N; lo += batchRows {
 		hi := min(lo+batchRows, a.N)
 		if isCoded(a) { // else the size of the table's dictionary could affect the layout
