@@ -28,8 +28,10 @@ func partBytes(ctx context.Context) int64 {
 }
 
 // reserve counts a part of some bytes. It goes on without if the budget has no room, because parts
-// are small, and a backup should not wait for queries.
+// are small, and a backup should not wait for queries. It does wait for the collector, since the
+// copies of the parts before are garbage by now.
 func reserve(ctx context.Context, bytes int64) (release func()) {
+	exec.AwaitCollectorFor(partCopies * bytes)
 	m := exec.MemoryOf(ctx, nil)
 	if m == nil || m.GrowLeaving(partCopies*bytes, m.Limit()/4, "a chunk of a backup") != nil {
 		return func() {}

@@ -31,7 +31,10 @@ var heapGuard = struct {
 
 // AwaitCollector returns after a garbage collection if the heap is about to exceed the limit of
 // debug.SetMemoryLimit, and otherwise at once.
-func AwaitCollector() {
+func AwaitCollector() { AwaitCollectorFor(0) }
+
+// AwaitCollectorFor is AwaitCollector for a caller that allocates some bytes before its next call.
+func AwaitCollectorFor(bytes int64) {
 	g := &heapGuard
 	isDue := func() bool { return int64(time.Since(g.began)) >= g.next.Load() }
 	if !g.isNeeded || !isDue() {
@@ -45,7 +48,7 @@ func AwaitCollector() {
 	pause := heapCheckInterval
 	if most := mostHeapBytes(); most == math.MaxInt64 {
 		pause = time.Second
-	} else if heapBytes() > most {
+	} else if heapBytes()+bytes > most {
 		start := time.Now()
 		runtime.GC()
 		if heapBytes() > most-heapMargin/4 {
