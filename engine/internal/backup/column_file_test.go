@@ -7,9 +7,13 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 func TestEncodingLongStringsFitsTheCopiesThatAreReserved(t *testing.T) {
+	if testsize.Race {
+		t.Skip("a bytes.Buffer that grows allocates twice under the race detector")
+	}
 	off, text := []int32{0}, []byte(nil)
 	for row := range 500 {
 		for i := range 1000 {
