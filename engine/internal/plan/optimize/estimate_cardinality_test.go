@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
@@ -35,6 +36,22 @@ func TestOneChunkOfAnotherSizeHardlyChangesDistinct(t *testing.T) {
 		got := optimize.Distinct(&plan.Scan{Table: table, Cols: []int{0}}, &plan.Column{T: column.String})
 		if got < c.least || got > c.most {
 			t.Errorf("%s: %.0f values, want %.0f to %.0f", name, got, c.least, c.most)
+		}
+	}
+}
+
+func TestAnAggregateThatPicksAValueHasNoMoreThanItsArgument(t *testing.T) {
+	table := &unevenTable{chunks: []column.Stats{{Rows: 4000, Distinct: 10}}}
+	table.fields, table.rows = []column.Field{{Name: "i", Type: column.Int}}, 4000
+	scan, arg := &plan.Scan{Table: table, Cols: []int{0}}, &plan.Column{T: column.Int}
+	for f, picks := range map[*aggregate.Func]bool{
+		aggregate.Min: true, aggregate.Max: true, aggregate.AnyValue: true, aggregate.Sum: false,
+	} {
+		agg := plan.Agg{Func: f, Args: []plan.Expr{arg}, T: column.Int}
+		n := &plan.Aggregate{Input: scan, Keys: []plan.Expr{arg}, Aggs: []plan.Agg{agg}, Names: []string{"i", "x"}}
+		got := optimize.Distinct(n, &plan.Column{Index: 1, T: column.Int})
+		if (got <= optimize.Distinct(scan, arg)) != picks {
+			t.Errorf("%s has %.0f values", f.Name, got)
 		}
 	}
 }

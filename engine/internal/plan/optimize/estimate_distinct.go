@@ -51,6 +51,10 @@ func Distinct(n plan.Node, e plan.Expr) float64 {
 		if n.Func == function.Series && c.Index == plan.WidthOf(n.Input) && plan.MaxRows(n.Input) == 1 {
 			return Rows(n)
 		}
+	case *plan.Aggregate:
+		if i := c.Index - len(n.Keys); i >= 0 && n.Aggs[i].Func.Picks() {
+			return min(unknownDistinct, Distinct(n.Input, n.Aggs[i].Args[0]))
+		}
 	case *plan.Union:
 		most := 1.0
 		for _, in := range n.Ins {
