@@ -382,6 +382,32 @@ func TestSketchesOfManyValuesInParts(t *testing.T) {
 	}
 }
 
+// Each worker may still have the hashes of its values, although all together are too many for that.
+func TestASketchDoesNotDependOnTheWorkers(t *testing.T) {
+	for _, values := range []int{192, 193, 224, 300} {
+		var rows [][]column.Value
+		for i := range 5 * values {
+			rows = append(rows, []column.Value{column.IntValue(int64(i % 5)), column.IntValue(int64(i))})
+		}
+		tab := tableOf([]column.Field{{Name: "k", Type: column.Int}, {Name: "x", Type: column.Int}}, 100, rows)
+		n := aggregateOf(tab, []string{"k"}, one(aggregate.ApproxCountDistinct, column.Int, tab.col("x")))
+		want, _, err := run(t, n, tab, rows, feed{workers: 1, window: 50, keep: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		f := feed{workers: 3, window: 50, keep: 1}
+		got, _, err := run(t, n, tab, rows, f)
+		if err != nil {
+			t.Fatal(err)
+		}
+		compareRows(t, n, got, want)
+		if got, _, err = runParted(t, n, tab, rows, parted{feed: f, parts: 3}); err != nil {
+			t.Fatal(err)
+		}
+		compareRows(t, n, got, want)
+	}
+}
+
 func TestNoRowsInParts(t *testing.T) {
 	tab, data := newTable(rand.New(rand.NewSource(9)), 40, 10)
 	all := everyAgg(tab)

@@ -29,6 +29,7 @@ const (
 	sketchBits      = 12
 	registers       = 1 << sketchBits
 	registerClass   = 6
+	maxHashes       = (8 << (registerClass - 1)) / 4 * 3 // what the largest set takes
 	sketchClassBits = 32
 	sketchHeader    = 2
 	maxRank         = 64 - sketchBits + 1 // largest value of a register
@@ -204,7 +205,7 @@ func (a *Aggregation) estimate(state []uint64, regs *[registers / 8]uint64) int6
 }
 
 // sketchHashes returns the hashes of a sketch and all sketches that are linked to it. exact is
-// false if one of them no longer has its hashes. Then it sets regs to the merged registers of all.
+// false if they have more than maxHashes. Then it sets regs to the merged registers of all.
 func (a *Aggregation) sketchHashes(state []uint64, regs *[registers / 8]uint64) (seen []uint64, exact bool) {
 	seen, exact = make([]uint64, 0, 16), true
 	for head, info := state[0], state[1]; head != 0; {
@@ -231,7 +232,10 @@ func (a *Aggregation) sketchHashes(state []uint64, regs *[registers / 8]uint64) 
 	}
 	if exact {
 		slices.Sort(seen)
-		return slices.Compact(seen), true
+		if seen = slices.Compact(seen); len(seen) <= maxHashes {
+			return seen, true
+		}
+		clear(regs[:]) // the result must not depend on how the rows were divided among workers
 	}
 	for _, h := range seen {
 		addRegister(regs[:], h)
