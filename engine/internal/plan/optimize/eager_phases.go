@@ -14,8 +14,10 @@ type phases struct {
 	*aggregatedJoin
 	sides      [2]*groupedSide // nil for a side that keeps its rows
 	second     *plan.Aggregate
-	results    []plan.Expr  // the columns of the aggregate, over those of second
-	partials   []partialRef // for each column after those of the join
+	results    []plan.Expr               // the columns of the aggregate, over those of second
+	partials   []partialRef              // for each column after those of the join
+	late       []plan.Expr               // keys of the join whose columns the first phase groups by
+	moved      func(plan.Expr) plan.Expr // moves an expression to the columns of the new join
 	impossible bool
 	reorders   bool // the second phase depends on the order of the new join's rows
 }
@@ -78,34 +80,87 @@ func (p *placer) groupSides(e *aggregatedJoin, sides [2]bool, limit float64) pla
 	if sides[1] && e.join.Kind != plan.Inner {
 		return nil
 	}
+	var ph *phases
+	if late := costlyKeys(e.join, sides); late != nil {
+		ph = p.divide(e, sides, late)
+	}
+	if ph == nil || !p.sparesKeys(ph) {
+		ph = p.divide(e, sides, nil)
+	}
+	if ph == nil {
+		return nil
+	}
+	second := ph.assemble(asItIs)
+	if p.aggregateCost(second)+pairCost*p.rows(second.Input) > limit {
+		return nil
+	}
+	second = ph.assemble(func(a *plan.Aggregate) plan.Node {
+		if ph.reorders {
+			return inOrderOfKeys(p.place(a), a)
+		}
+		return p.place(a)
+	})
+	joinBelow(second).Ungrouped = max(e.join.Ungrouped, p.rows(e.join))
+	return &plan.Project{Input: second, Exprs: ph.results, Names: e.top.Names}
+}
+
+// divide returns the phases of e, or nil if they are impossible or cannot pay. late is as in phases.
+func (p *placer) divide(e *aggregatedJoin, sides [2]bool, late []plan.Expr) *phases {
 	ways := make([]way, len(e.top.Aggs))
 	for {
 		ph := p.split(e, sides, ways)
 		if ph.impossible || ph.reorders && !p.multipliesRows(e.join) {
 			return nil
 		}
-		moved := ph.chooseKeys()
+		ph.late = late
+		ph.chooseKeys()
 		for i, s := range ph.sides {
 			if s != nil && !p.mayPay(s.first, e, i) {
 				return nil
 			}
 		}
-		second := ph.assemble(moved, func(a *plan.Aggregate) plan.Node { return a })
-		if !p.checkWays(ph, second, ways) {
-			continue
+		if p.checkWays(ph, ph.assemble(asItIs), ways) {
+			return ph
 		}
-		if p.aggregateCost(second)+pairCost*p.rows(second.Input) > limit {
-			return nil
-		}
-		second = ph.assemble(moved, func(a *plan.Aggregate) plan.Node {
-			if ph.reorders {
-				return inOrderOfKeys(p.place(a), a)
-			}
-			return p.place(a)
-		})
-		joinBelow(second).Ungrouped = max(e.join.Ungrouped, p.rows(e.join))
-		return &plan.Project{Input: second, Exprs: ph.results, Names: e.top.Names}
 	}
+}
+
+func asItIs(a *plan.Aggregate) plan.Node { return a }
+
+// costlyKeys returns the keys of some sides of j that are better computed for groups than for rows.
+func costlyKeys(j *plan.Join, sides [2]bool) (all []plan.Expr) {
+	keys, _ := j.Keys()
+	for _, k := range keys {
+		for i, e := range []plan.Expr{k.Left, k.Right} {
+			if sides[i] && isCostlyKey(j.Inputs()[i], e) {
+				all = append(all, plan.Shift(e, i*plan.WidthOf(j.Left)))
+			}
+		}
+	}
+	return all
+}
+
+// isCostlyKey reports whether e takes long for a row of n, and is not known to have fewer values
+// than its columns. A function of strings does not count, since it runs on their dictionary if they
+// repeat much. Nor does one that warns, since the warning counts rows.
+func isCostlyKey(n plan.Node, e plan.Expr) bool {
+	formats := func(x plan.Expr) bool {
+		c, ok := x.(*plan.Cast)
+		return ok && c.To == column.String
+	}
+	if !isCostly(e) && !plan.AnySubexpr(e, formats) || plan.Reporters(plan.Rewrite(e, plan.WithoutCheck)) > 0 {
+		return false
+	}
+	return !plan.AnySubexpr(e, func(x plan.Expr) bool {
+		return plan.IsColumn(x) && (x.Type() == column.String || Distinct(n, x) > Distinct(n, e))
+	})
+}
+
+// sparesKeys reports whether the sides with the late keys of ph have far fewer groups than rows.
+func (p *placer) sparesKeys(ph *phases) bool {
+	return !slices.ContainsFunc(ph.sides[:], func(s *groupedSide) bool {
+		return s != nil && slices.ContainsFunc(ph.late, s.has) && minRepeats*p.rows(s.first) > p.rows(s.first.Input)
+	})
 }
 
 // mayPay reports whether a, which groups one side of e, has far fewer groups than rows, or may make
@@ -313,9 +368,8 @@ func (ph *phases) addSecond(g plan.Agg, name string) plan.Expr {
 	return &plan.Column{Index: len(ph.second.Names) - 1, Name: name, T: g.T}
 }
 
-// chooseKeys groups each first phase by what is used of its side above it. It returns the function
-// that moves expressions to the columns of the new join.
-func (ph *phases) chooseKeys() (moved func(plan.Expr) plan.Expr) {
+// chooseKeys groups each first phase by what is used of its side above it, and sets ph.moved.
+func (ph *phases) chooseKeys() {
 	computed := ph.computedKeys()
 	width, used := ph.width(), make(columnSet, ph.width()+len(ph.partials)+len(computed))
 	asColumn := func(e plan.Expr) plan.Expr { return replaceAll(e, computed, width+len(ph.partials)) }
@@ -346,7 +400,7 @@ func (ph *phases) chooseKeys() (moved func(plan.Expr) plan.Expr) {
 			s.first.Names = append(s.first.Names, g.String())
 		}
 	}
-	return func(e plan.Expr) plan.Expr { return plan.Remap(asColumn(e), at) }
+	ph.moved = func(e plan.Expr) plan.Expr { return plan.Remap(asColumn(e), at) }
 }
 
 // addKey adds a key to the first phase, unless s is nil.
@@ -370,7 +424,7 @@ func (ph *phases) computedKeys() (all []plan.Expr) {
 		computes := func(s *groupedSide) bool {
 			return s != nil && s.has(e) && s.isNullIfPadded(e)
 		}
-		if plan.IsColumn(e) || plan.Volatile(e) || plan.IndexOf(all, e) >= 0 {
+		if plan.IsColumn(e) || plan.Volatile(e) || plan.IndexOf(all, e) >= 0 || plan.IndexOf(ph.late, e) >= 0 {
 			continue
 		}
 		if slices.ContainsFunc(ph.sides[:], computes) && Distinct(pairs, e) != unknownDistinct {
@@ -393,7 +447,7 @@ func replaceAll(e plan.Expr, some []plan.Expr, first int) plan.Expr {
 }
 
 // assemble returns the second phase over the new join. place returns the plan of a first phase.
-func (ph *phases) assemble(moved func(plan.Expr) plan.Expr, place func(*plan.Aggregate) plan.Node) *plan.Aggregate {
+func (ph *phases) assemble(place func(*plan.Aggregate) plan.Node) *plan.Aggregate {
 	ins := ph.join.Inputs()
 	for i, s := range ph.sides {
 		if s == nil {
@@ -404,11 +458,11 @@ func (ph *phases) assemble(moved func(plan.Expr) plan.Expr, place func(*plan.Agg
 			ins[i] = &plan.Filter{Input: ins[i], Cond: plan.Operator(">", plan.ColumnsOf(s.first)[0], plan.IntConst(0))}
 		}
 	}
-	in := plan.MapExprs(ph.join, moved).WithInputs(ins)
+	in := plan.MapExprs(ph.join, ph.moved).WithInputs(ins)
 	if ph.filter != nil {
-		in = &plan.Filter{Input: in, Cond: moved(ph.filter)}
+		in = &plan.Filter{Input: in, Cond: ph.moved(ph.filter)}
 	}
-	return plan.MapExprs(ph.second, moved).WithInputs([]plan.Node{in}).(*plan.Aggregate)
+	return plan.MapExprs(ph.second, ph.moved).WithInputs([]plan.Node{in}).(*plan.Aggregate)
 }
 
 // count returns the column with the rows of a group of s. It is the first after the keys.

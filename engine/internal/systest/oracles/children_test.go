@@ -45,6 +45,21 @@ func TestChildrenAreAggregatedEarlyIfRepeatsDoNotCount(t *testing.T) {
 	}
 }
 
+func TestCostlyKeysOfChildrenChangeNoResult(t *testing.T) {
+	t.Parallel()
+	g, r := newRig(t, 70, family...), NewRand(*seed)
+	for range testsize.Of(15, 60, 300) {
+		of := func(child string) string { return strings.ReplaceAll(Choose(r, ofChild), "@", child) }
+		on := func(child string) string {
+			key := Choose(r, "{CONCAT('k', @)|CAST(@ AS VARCHAR)|SUBSTRING(CAST(@ AS VARCHAR), 1, 1)|COALESCE(CAST(@ AS VARCHAR), '3')}")
+			return strings.ReplaceAll(key, "@", child+".c") + " = " + strings.ReplaceAll(key, "@", "c.id")
+		}
+		q := Choose(r, "SELECT {c.id|region}, "+of("p")+" a, "+of("v")+" b{|, COUNT(*) n|, AVG(p.t) m} FROM c "+
+			"{LEFT|} JOIN p ON "+on("p")+" {LEFT|} JOIN v ON "+on("v")+" GROUP BY 1")
+		g.checkInMemory(t, q, q)
+	}
+}
+
 func TestThreeChildrenGiveTheResultsOfEachAlone(t *testing.T) {
 	t.Parallel()
 	e, r := OpenEngine(t, Options{}), NewRand(*seed)
