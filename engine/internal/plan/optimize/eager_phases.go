@@ -80,15 +80,14 @@ func (p *placer) groupSides(e *aggregatedJoin, sides [2]bool, limit float64) pla
 	if sides[1] && e.join.Kind != plan.Inner {
 		return nil
 	}
-	var ph *phases
-	if late := costlyKeys(e.join, sides); late != nil {
-		ph = p.divide(e, sides, late)
-	}
-	if ph == nil || !p.sparesKeys(ph) {
-		ph = p.divide(e, sides, nil)
-	}
+	ph := p.divide(e, sides, nil)
 	if ph == nil {
 		return nil
+	}
+	if late := costlyKeys(e.join, sides); late != nil {
+		if other := p.divide(e, sides, late); other != nil && p.phasesCost(other) < p.phasesCost(ph) {
+			ph = other
+		}
 	}
 	second := ph.assemble(asItIs)
 	if p.aggregateCost(second)+pairCost*p.rows(second.Input) > limit {
@@ -142,7 +141,8 @@ func costlyKeys(j *plan.Join, sides [2]bool) (all []plan.Expr) {
 
 // isCostlyKey reports whether e takes long for a row of n, and is not known to have fewer values
 // than its columns. A function of strings does not count, since it runs on their dictionary if they
-// repeat much. Nor does one that warns, since the warning counts rows.
+// repeat much. Nor does one that warns, since the warning counts rows. Nor does one with a FLOAT:
+// a group has both 0 and -0, and a cast may round many values to one.
 func isCostlyKey(n plan.Node, e plan.Expr) bool {
 	formats := func(x plan.Expr) bool {
 		c, ok := x.(*plan.Cast)
@@ -152,15 +152,22 @@ func isCostlyKey(n plan.Node, e plan.Expr) bool {
 		return false
 	}
 	return !plan.AnySubexpr(e, func(x plan.Expr) bool {
+		if x.Type() == column.Float {
+			return true
+		}
 		return plan.IsColumn(x) && (x.Type() == column.String || Distinct(n, x) > Distinct(n, e))
 	})
 }
 
-// sparesKeys reports whether the sides with the late keys of ph have far fewer groups than rows.
-func (p *placer) sparesKeys(ph *phases) bool {
-	return !slices.ContainsFunc(ph.sides[:], func(s *groupedSide) bool {
-		return s != nil && slices.ContainsFunc(ph.late, s.has) && minRepeats*p.rows(s.first) > p.rows(s.first.Input)
-	})
+// phasesCost is the cost of ph, less what its late keys save.
+func (p *placer) phasesCost(ph *phases) float64 {
+	cost := p.cost(ph.assemble(asItIs))
+	for _, s := range ph.sides {
+		if s != nil && slices.ContainsFunc(ph.late, s.has) {
+			cost -= computedKeyCost * (p.rows(s.first.Input) - p.rows(s.first))
+		}
+	}
+	return cost
 }
 
 // mayPay reports whether a, which groups one side of e, has far fewer groups than rows, or may make

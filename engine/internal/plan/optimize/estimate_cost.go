@@ -14,6 +14,7 @@ const (
 	// For each row of an aggregate:
 	rowCost, aggCost, distinctCost = 1.5, 1.5, 20
 	numberKeyCost, stringKeyCost   = 1.5, 20
+	computedKeyCost                = 50  // for a key that isCostlyKey
 	stateCost                      = 20  // for an aggregate with a state type of its own
 	listCost                       = 300 // for the MAX that passes on a list or a GROUP_CONCAT
 	missCost                       = 10  // if the groups exceed cacheBytes, and thrice that if they exceed largeBytes
