@@ -112,7 +112,9 @@ func (p *placer) divide(e *aggregatedJoin, sides [2]bool, late []plan.Expr) *pha
 			return nil
 		}
 		ph.late = late
-		ph.chooseKeys()
+		if ph.chooseKeys(); ph.impossible {
+			return nil
+		}
 		for i, s := range ph.sides {
 			if s != nil && !p.mayPay(s.first, e, i) {
 				return nil
@@ -375,13 +377,15 @@ func (ph *phases) addSecond(g plan.Agg, name string) plan.Expr {
 	return &plan.Column{Index: len(ph.second.Names) - 1, Name: name, T: g.T}
 }
 
-// chooseKeys groups each first phase by what is used of its side above it, and sets ph.moved.
+// chooseKeys groups each first phase by what is used of its side above it, and sets ph.moved. The
+// phases are impossible if one of these uses needs the sign of a zero.
 func (ph *phases) chooseKeys() {
 	computed := ph.computedKeys()
 	width, used := ph.width(), make(columnSet, ph.width()+len(ph.partials)+len(computed))
 	asColumn := func(e plan.Expr) plan.Expr { return replaceAll(e, computed, width+len(ph.partials)) }
 	for _, e := range append(plan.Exprs(ph.second), ph.filter, ph.join.On) {
 		used.addUsed(asColumn(e))
+		ph.impossible = ph.impossible || e != nil && ph.readsSignOfZero(asColumn(e))
 	}
 	at, next := make([]int, len(used)), 0
 	for i, in := range ph.join.Inputs() {
@@ -408,6 +412,31 @@ func (ph *phases) chooseKeys() {
 		}
 	}
 	ph.moved = func(e plan.Expr) plan.Expr { return plan.Remap(asColumn(e), at) }
+}
+
+// readsSignOfZero reports whether e may tell 0 from -0 in a key of a first phase, where they are
+// one group. The computed keys are columns after the results of that phase.
+func (ph *phases) readsSignOfZero(e plan.Expr) bool {
+	isKey := func(col int) bool {
+		has := func(s *groupedSide) bool { return s != nil && s.hasColumn(col) }
+		return col >= ph.width()+len(ph.partials) || slices.ContainsFunc(ph.sides[:], has)
+	}
+	isFloatOfKey := func(x plan.Expr) bool { return x.Type() == column.Float && refersTo(x, isKey) }
+	return plan.AnySubexpr(e, func(x plan.Expr) bool {
+		return !ignoresSignOfZero(x) && slices.ContainsFunc(plan.Children(x), isFloatOfKey)
+	})
+}
+
+// ignoresSignOfZero reports whether e is known to have equal results for the operands 0 and -0.
+func ignoresSignOfZero(e plan.Expr) bool {
+	switch e := e.(type) {
+	case *plan.Call:
+		isComparison := e.Func.Flipped != ""
+		return isComparison || slices.Contains([]string{"+", "-", "*"}, e.Func.Name)
+	case *plan.Cast:
+		return e.To != column.String
+	}
+	return true
 }
 
 // addKey adds a key to the first phase, unless s is nil.

@@ -60,6 +60,30 @@ func TestCostlyKeysOfChildrenChangeNoResult(t *testing.T) {
 	}
 }
 
+func TestAnEarlyAggregateKeepsTheSignOfZero(t *testing.T) {
+	t.Parallel()
+	g := newRig(t, 70,
+		"CREATE TABLE z AS SELECT i % 3 k, CAST(IF(i % 2 = 0, '0.0', '-0.0') AS DOUBLE) f FROM range(3000) r(i)",
+		"CREATE TABLE l AS SELECT k, [f] fs, {'f': f} st FROM z",
+		"CREATE TABLE d AS SELECT i % 3 k, IF(i < 3, 'x-0.0', 'x0.0') s, -1 - i n FROM range(30) r(i)")
+	for _, q := range []string{
+		"SELECT n, COUNT(*) FROM d JOIN z ON d.k = z.k AND s >= CONCAT('x', f) GROUP BY 1",
+		"SELECT n, COUNT(*) FROM d LEFT JOIN z ON d.k = z.k AND s >= CONCAT('x', f * 2) GROUP BY 1",
+		"SELECT n, COUNT(*) FROM d JOIN z ON d.k = z.k AND ATAN2(f, n) > 0 GROUP BY 1",
+		"SELECT CONCAT(s, f), COUNT(*) FROM d JOIN z USING (k) GROUP BY 1",
+		"SELECT CONCAT(s, fs), COUNT(*) FROM d JOIN l USING (k) GROUP BY 1",
+		"SELECT CONCAT(s, st), COUNT(*) FROM d JOIN l USING (k) GROUP BY 1",
+		"SELECT n, COUNT(DISTINCT CONCAT(s, f)) FROM d JOIN z USING (k) GROUP BY 1",
+		"SELECT n, COUNT(DISTINCT CONCAT('x', f)), COUNT(DISTINCT s) FROM d JOIN z USING (k) GROUP BY 1",
+	} {
+		g.checkInMemory(t, q, q)
+	}
+	const compares = "SELECT n, COUNT(*) FROM d JOIN z ON d.k = z.k AND f * 2 > n GROUP BY 1"
+	if text := g.explain(t, compares); !isGrouped(text) {
+		t.Errorf("%s\n%s", compares, text)
+	}
+}
+
 func TestThreeChildrenGiveTheResultsOfEachAlone(t *testing.T) {
 	t.Parallel()
 	e, r := OpenEngine(t, Options{}), NewRand(*seed)
