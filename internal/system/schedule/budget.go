@@ -133,4 +133,6 @@ func (b *budget) disown(j *Job) {
 func (j *Job) isLong() bool { return j.cpu >= ownedTime && len(j.requests) == 0 }
 
 // isSmall reports whether j has too little memory to matter to others.
-func (b *budget) isSmall(j *Job) bool { return j.used.Load() <= b.limit/32 }
+func (b *budget) isSmall(j *Job) bool { return j.used.Load() <= b.smallBytes() }
+
+func (b *budget) smallBytes() int64 { return b.limit / 32 }

@@ -14,6 +14,7 @@ import (
 // statement is a model of a query. It grows in equal steps in the first half of its CPU time.
 type statement struct {
 	bytes  int64
+	late   int64 // further bytes, which it needs in one piece after these steps
 	cpu    time.Duration
 	spills bool          // it can go on with the memory that it has, at half the speed
 	idle   time.Duration // how long its reader pauses at the end
@@ -100,6 +101,9 @@ func (m *mix) attempt(ctx context.Context, j *Job, s statement) (need int64, err
 			return j.Used() + n, err
 		}
 		rest -= slice
+	}
+	if err := m.grow(ctx, j, s.late, Restart); err != nil {
+		return j.Used() + s.late, err
 	}
 	if err := computeFor(ctx, rest); err != nil {
 		return 0, err
@@ -257,6 +261,21 @@ func TestManyClientsTakeAboutAsLongAsOne(t *testing.T) {
 	})
 }
 
+// Each statement takes some memory early, and much more in one piece after its ownership has ended.
+func TestJobsThatRestartDoNotKeepTheOldestWaiting(t *testing.T) {
+	simulateMixes(t, func(ctx context.Context, t *testing.T, m *mix, r *rand.Rand) {
+		all := make([]statement, 60)
+		for i := range all {
+			all[i] = statement{bytes: mixLimit/20 + r.Int64N(mixLimit/6), late: mixLimit/8 + r.Int64N(mixLimit/3),
+				cpu: time.Duration(2000+r.IntN(2000)) * time.Millisecond}
+		}
+		one := m.runClients(ctx, t, 1, all)
+		if many := m.runClients(ctx, t, len(all), all); many > one+one/3 {
+			t.Errorf("many clients take %v, and one %v: %d restarts", many, one, m.restarts)
+		}
+	})
+}
+
 // Their waits for threads are the subject of turns_test.go.
 func TestShortJobsHardlyWaitForMemoryBesideEightLongOnes(t *testing.T) {
 	simulateMixes(t, func(ctx context.Context, t *testing.T, m *mix, r *rand.Rand) {
@@ -300,6 +319,30 @@ func TestALargeJobDoesNotStarveBesideClientsThatOverlap(t *testing.T) {
 		err := m.grow(ctx, j, mixLimit/8*7, Fail)
 		if _, waits := j.Waits(); err != nil || waits.Memory > time.Minute {
 			t.Errorf("it waits for %v: %v", waits.Memory, err)
+		}
+	})
+}
+
+func TestSmallJobsRestartIfTogetherTheyFillTheBudget(t *testing.T) {
+	simulateMixes(t, func(ctx context.Context, t *testing.T, m *mix, r *rand.Rand) {
+		var jobs sync.WaitGroup
+		start := time.Now()
+		for range 50 {
+			ctx, j := m.Begin(ctx, Ticket{User: 1}, 0)
+			m.take(j, mixLimit/42, Restart)
+			delay := time.Duration(1+r.IntN(10)) * time.Millisecond
+			jobs.Go(func() {
+				defer j.End()
+				defer m.release(j)
+				time.Sleep(delay)
+				if err := m.grow(ctx, j, mixLimit/8, Restart); err != nil && !errors.Is(err, ErrRestart) {
+					t.Error(err)
+				}
+			})
+		}
+		jobs.Wait()
+		if took := time.Since(start); took >= restartDelay {
+			t.Errorf("they take %v", took)
 		}
 	})
 }

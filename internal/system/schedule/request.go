@@ -93,6 +93,11 @@ func (j *Job) lacks() bool {
 // decide reports whether r is granted or refused, and sets r.err. The budgets must be counted.
 func (r *request) decide(now time.Duration) bool {
 	j := r.job
+	if r.givesWay() {
+		r.noteLack(now)
+		r.hopeAt = now
+		return false
+	}
 	bytes := j.used.Load() + r.bytes
 	var large []*budget
 	var short *budget // has too little free
@@ -104,7 +109,7 @@ func (r *request) decide(now time.Duration) bool {
 		}
 		if isLarge {
 			if !b.admits(j, now) {
-				return false
+				return r.lacks && r.tryRestart(b, now) // older jobs wait for that
 			}
 			large = append(large, b)
 		}
@@ -123,6 +128,9 @@ func (r *request) decide(now time.Duration) bool {
 	}
 	if r.err != nil {
 		bytes = 0
+	}
+	if j.gaveWayIn != nil && j.gaveWayIn.isSmall(j) {
+		j.gaveWayIn = nil
 	}
 	j.grant(bytes, bytes+bytes/8, large, now) // the next calls need no lock
 	return true

@@ -22,9 +22,7 @@ const (
 // resolve is decide for a job that is admitted, if other jobs leave less than its bytes of b.
 func (r *request) resolve(b *budget, bytes int64, now time.Duration) bool {
 	j := r.job
-	if !r.lacks {
-		r.lacks, r.lacksFrom, r.hopeAt = true, now, now
-	}
+	r.noteLack(now)
 	b.markWanted(j)
 	c := &j.claims[b.index]
 	c.starves = false
@@ -45,9 +43,7 @@ func (r *request) resolve(b *budget, bytes int64, now time.Duration) bool {
 		j.blockedFrom = now
 	}
 	c.starves = b.starves(j, missing-b.overdraft, now)
-	if !c.starves && r.mustRestart(b, now) {
-		r.err, c.ownedUntil = ErrRestart, 0 // it queues again
-		b.disown(j)
+	if !c.starves && r.tryRestart(b, now) {
 		return true
 	}
 	if b.isBusy(j) {
@@ -60,6 +56,26 @@ func (r *request) resolve(b *budget, bytes int64, now time.Duration) bool {
 		r.err = ErrRefused
 	}
 	return true
+}
+
+func (r *request) noteLack(now time.Duration) {
+	if !r.lacks {
+		r.lacks, r.lacksFrom, r.hopeAt = true, now, now
+	}
+}
+
+// givesWay reports whether the job of r has released its memory to restart, and an older one still
+// lacks some. Otherwise such jobs would take that memory in turn, and one of them would always be
+// the youngest. The older job in the end gets its memory, or restarts too.
+func (r *request) givesWay() bool {
+	j, b := r.job, r.job.gaveWayIn
+	if b == nil || !b.isSmall(j) {
+		return false
+	}
+	spared := b.sparedBytes()
+	return slices.ContainsFunc(b.jobs, func(other *Job) bool {
+		return other.isOlder(j) && other.lacksWith(Restart) && other.used.Load() > spared
+	})
 }
 
 // freedSoon returns the memory of the jobs that are worth waiting for. These compute and are not
@@ -98,11 +114,24 @@ func (j *Job) lacksWith(fallback Fallback) bool {
 	return slices.ContainsFunc(j.requests, func(r *request) bool { return r.lacks && r.fallback == fallback })
 }
 
+// tryRestart refuses r with ErrRestart if its job must restart, and reports whether it has.
+func (r *request) tryRestart(b *budget, now time.Duration) bool {
+	if !r.mustRestart(b, now) {
+		return false
+	}
+	j := r.job
+	r.err, j.gaveWayIn = ErrRestart, b
+	j.claims[b.index].ownedUntil = 0 // it queues again
+	b.disown(j)
+	return true
+}
+
 // mustRestart reports whether the job of r has to release its memory for another that lacks some.
 // Of those that can, the youngest does.
 func (r *request) mustRestart(b *budget, now time.Duration) bool {
 	j := r.job
-	if r.fallback != Restart || b.isSmall(j) {
+	spared := b.sparedBytes()
+	if r.fallback != Restart || j.used.Load() <= spared {
 		return false
 	}
 	if now-r.lacksFrom < restartDelay && b.isBusy(j) {
@@ -110,12 +139,27 @@ func (r *request) mustRestart(b *budget, now time.Duration) bool {
 	}
 	isWanted := false
 	for _, other := range b.jobs {
-		if j.isOlder(other) && other.lacksWith(Restart) && !b.isSmall(other) {
+		if j.isOlder(other) && other.lacksWith(Restart) && other.used.Load() > spared {
 			return false
 		}
 		isWanted = isWanted || other != j && other.lacks()
 	}
 	return isWanted
+}
+
+// sparedBytes returns the memory up to which a job does not restart. That is what a small job has,
+// unless those that lack memory together have more than the shared part.
+func (b *budget) sparedBytes() int64 {
+	var held int64
+	for _, j := range b.jobs {
+		if b.isSmall(j) && j.lacksWith(Restart) {
+			held += j.used.Load()
+		}
+	}
+	if held > b.shared {
+		return 0
+	}
+	return b.smallBytes()
 }
 
 // isBusy reports whether a job other than j computes, unless it is small and short.
