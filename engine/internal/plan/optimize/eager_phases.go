@@ -112,7 +112,7 @@ func (p *placer) divide(e *aggregatedJoin, sides [2]bool, late []plan.Expr) *pha
 			return nil
 		}
 		ph.late = late
-		if ph.chooseKeys(); ph.impossible {
+		if !ph.chooseKeys() {
 			return nil
 		}
 		for i, s := range ph.sides {
@@ -377,15 +377,18 @@ func (ph *phases) addSecond(g plan.Agg, name string) plan.Expr {
 	return &plan.Column{Index: len(ph.second.Names) - 1, Name: name, T: g.T}
 }
 
-// chooseKeys groups each first phase by what is used of its side above it, and sets ph.moved. The
-// phases are impossible if one of these uses needs the sign of a zero.
-func (ph *phases) chooseKeys() {
+// chooseKeys groups each first phase by what is used of its side above it, and sets ph.moved. It
+// returns false if one of these uses needs the sign of a zero.
+func (ph *phases) chooseKeys() bool {
 	computed := ph.computedKeys()
 	width, used := ph.width(), make(columnSet, ph.width()+len(ph.partials)+len(computed))
 	asColumn := func(e plan.Expr) plan.Expr { return replaceAll(e, computed, width+len(ph.partials)) }
 	for _, e := range append(plan.Exprs(ph.second), ph.filter, ph.join.On) {
-		used.addUsed(asColumn(e))
-		ph.impossible = ph.impossible || e != nil && ph.readsSignOfZero(asColumn(e))
+		e = asColumn(e)
+		if e != nil && ph.readsSignOfZero(e) {
+			return false
+		}
+		used.addUsed(e)
 	}
 	at, next := make([]int, len(used)), 0
 	for i, in := range ph.join.Inputs() {
@@ -412,6 +415,7 @@ func (ph *phases) chooseKeys() {
 		}
 	}
 	ph.moved = func(e plan.Expr) plan.Expr { return plan.Remap(asColumn(e), at) }
+	return true
 }
 
 // readsSignOfZero reports whether e may tell 0 from -0 in a key of a first phase, where they are
