@@ -18,6 +18,8 @@ type budget struct {
 	owner     *Job   // may be nil
 	hadLocks  bool   // the last owner had locks
 
+	pausedUntil time.Duration // an admissionPause after the last restart
+
 	// count sets these.
 	all  usage
 	next *Job // younger jobs do not become the owner before it; may be nil
@@ -27,7 +29,7 @@ type budget struct {
 type claim struct {
 	ownedUntil time.Duration // 0 until the job first owns the budget
 	counted    usage         // its part of budget.all
-	starves    bool          // see budget.starves
+	goesFirst  bool          // it lacks memory, and younger jobs do not become the owner meanwhile
 }
 
 // usage is the memory of some jobs.
@@ -76,7 +78,7 @@ func (b *budget) count(now time.Duration) {
 	for _, j := range b.jobs {
 		c, size := &j.claims[b.index], j.size()
 		c.counted = usage{total: size}
-		isNext := c.starves
+		isNext := c.goesFirst
 		switch {
 		case j.stalled && c.ownedUntil == 0:
 			c.counted.lasting, c.counted.idle = size, size

@@ -37,8 +37,8 @@
 //     most a second. After that it keeps what it has, takes what is free, and holds up nobody
 //     (budget.go).
 //  3. If too little is free, it waits for jobs that will end soon, and then spills, overdraws the
-//     budget, or waits on; of several that wait so, the youngest restarts, and lets the older
-//     ones go first (shortage.go).
+//     budget, or waits on; of several that wait so, the youngest restarts. For some seconds, no
+//     younger job becomes the owner meanwhile (shortage.go).
 //
 // This package only decides who waits; package exec enforces the limits.
 //

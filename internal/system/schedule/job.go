@@ -38,7 +38,6 @@ type Job struct {
 
 	blockedFrom time.Duration // when it first could only wait for memory; 0 before
 	retries     bool          // see TryRetry
-	gaveWayIn   *budget       // where it has had to restart, until it gets memory again; may be nil
 
 	reason Reason
 	since  time.Duration // when waits was brought up to date

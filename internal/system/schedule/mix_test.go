@@ -270,7 +270,7 @@ func TestJobsThatRestartDoNotKeepTheOldestWaiting(t *testing.T) {
 				cpu: time.Duration(2000+r.IntN(2000)) * time.Millisecond}
 		}
 		one := m.runClients(ctx, t, 1, all)
-		if many := m.runClients(ctx, t, len(all), all); many > one+one/3 {
+		if many := m.runClients(ctx, t, len(all), all); many > one+one/8 {
 			t.Errorf("many clients take %v, and one %v: %d restarts", many, one, m.restarts)
 		}
 	})

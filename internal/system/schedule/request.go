@@ -93,11 +93,6 @@ func (j *Job) lacks() bool {
 // decide reports whether r is granted or refused, and sets r.err. The budgets must be counted.
 func (r *request) decide(now time.Duration) bool {
 	j := r.job
-	if r.givesWay() {
-		r.noteLack(now)
-		r.hopeAt = now
-		return false
-	}
 	bytes := j.used.Load() + r.bytes
 	var large []*budget
 	var short *budget // has too little free
@@ -128,9 +123,6 @@ func (r *request) decide(now time.Duration) bool {
 	}
 	if r.err != nil {
 		bytes = 0
-	}
-	if j.gaveWayIn != nil && j.gaveWayIn.isSmall(j) {
-		j.gaveWayIn = nil
 	}
 	j.grant(bytes, bytes+bytes/8, large, now) // the next calls need no lock
 	return true
@@ -174,7 +166,7 @@ func (r *request) end() {
 	j := r.job
 	close(r.ended)
 	r.ended, j.requests, j.checked = nil, without(j.requests, r), false
-	j.claims[0].starves, j.claims[1].starves = false, false
+	j.claims[0].goesFirst, j.claims[1].goesFirst = false, false
 	j.scheduler.requests--
 	j.updateWaits(j.scheduler.now())
 }

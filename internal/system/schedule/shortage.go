@@ -14,6 +14,10 @@ const (
 	// It applies only as long as some job computes.
 	restartDelay = time.Second
 
+	// admissionPause is how long a job that has begun and lacks memory holds up younger ones. That is
+	// all they lose to it if an endless job has the memory.
+	admissionPause = 4 * time.Second
+
 	// maxIdleWait is how long a job waits for memory that only stalled jobs have. They may be waiting
 	// for this very job.
 	maxIdleWait = 30 * time.Second
@@ -22,13 +26,14 @@ const (
 // resolve is decide for a job that is admitted, if other jobs leave less than its bytes of b.
 func (r *request) resolve(b *budget, bytes int64, now time.Duration) bool {
 	j := r.job
-	r.noteLack(now)
+	if !r.lacks {
+		r.lacks, r.lacksFrom, r.hopeAt = true, now, now
+	}
 	b.markWanted(j)
-	c := &j.claims[b.index]
-	c.starves = false
 	missing := bytes + b.others(j).total - b.limit
 	if soon := r.freedSoon(b); soon > 0 && soon >= missing {
 		r.hopeAt = now
+		b.setGoesFirst(j, r.pausesAdmission(b, now), now)
 		return false
 	}
 	if r.fallback == Spill {
@@ -42,14 +47,15 @@ func (r *request) resolve(b *budget, bytes int64, now time.Duration) bool {
 	if j.blockedFrom == 0 {
 		j.blockedFrom = now
 	}
-	c.starves = b.starves(j, missing-b.overdraft, now)
-	if !c.starves && r.tryRestart(b, now) {
+	starves := b.starves(j, missing-b.overdraft, now)
+	if !starves && r.tryRestart(b, now) {
 		return true
 	}
 	if b.isBusy(j) {
 		r.hopeAt = now
 	}
 	if now-r.hopeAt < maxIdleWait && !r.isDeadlocked(b) {
+		b.setGoesFirst(j, starves || r.pausesAdmission(b, now), now)
 		return false
 	}
 	if r.takeFailed { // otherwise take gets one try
@@ -58,24 +64,21 @@ func (r *request) resolve(b *budget, bytes int64, now time.Duration) bool {
 	return true
 }
 
-func (r *request) noteLack(now time.Duration) {
-	if !r.lacks {
-		r.lacks, r.lacksFrom, r.hopeAt = true, now, now
-	}
-}
-
-// givesWay reports whether the job of r has released its memory to restart, and an older one still
-// lacks some. Otherwise such jobs would take that memory in turn, and one of them would always be
-// the youngest. The older job in the end gets its memory, or restarts too.
-func (r *request) givesWay() bool {
-	j, b := r.job, r.job.gaveWayIn
-	if b == nil || !b.isSmall(j) {
+// pausesAdmission reports whether new jobs wait for r. They would take the memory that others
+// release, lack some too, and restart, while the jobs that have begun never get enough.
+func (r *request) pausesAdmission(b *budget, now time.Duration) bool {
+	if r.job.claims[b.index].ownedUntil == 0 {
 		return false
 	}
-	spared := b.sparedBytes()
-	return slices.ContainsFunc(b.jobs, func(other *Job) bool {
-		return other.isOlder(j) && other.lacksWith(Restart) && other.used.Load() > spared
-	})
+	return now < b.pausedUntil || now-r.lacksFrom < admissionPause && b.isBusy(r.job)
+}
+
+// setGoesFirst changes whether j holds up younger jobs while it lacks memory.
+func (b *budget) setGoesFirst(j *Job, goesFirst bool, now time.Duration) {
+	if c := &j.claims[b.index]; c.goesFirst != goesFirst {
+		c.goesFirst = goesFirst
+		b.count(now)
+	}
 }
 
 // freedSoon returns the memory of the jobs that are worth waiting for. These compute and are not
@@ -120,7 +123,7 @@ func (r *request) tryRestart(b *budget, now time.Duration) bool {
 		return false
 	}
 	j := r.job
-	r.err, j.gaveWayIn = ErrRestart, b
+	r.err, b.pausedUntil = ErrRestart, now+admissionPause
 	j.claims[b.index].ownedUntil = 0 // it queues again
 	b.disown(j)
 	return true
@@ -130,11 +133,11 @@ func (r *request) tryRestart(b *budget, now time.Duration) bool {
 // Of those that can, the youngest does.
 func (r *request) mustRestart(b *budget, now time.Duration) bool {
 	j := r.job
-	spared := b.sparedBytes()
-	if r.fallback != Restart || j.used.Load() <= spared {
+	if r.fallback != Restart || now-r.lacksFrom < restartDelay && b.isBusy(j) {
 		return false
 	}
-	if now-r.lacksFrom < restartDelay && b.isBusy(j) {
+	spared := b.sparedBytes()
+	if j.used.Load() <= spared {
 		return false
 	}
 	isWanted := false
