@@ -21,15 +21,15 @@ type budget struct {
 	pausedUntil time.Duration // an admissionPause after the last restart
 
 	// count sets these.
-	all  usage
-	next *Job // younger jobs do not become the owner before it; may be nil
+	all      usage
+	next     *Job // younger jobs do not become the owner before it; may be nil
+	pausedBy *Job // is like next, but lets every other job with locks pass
 }
 
 // claim is the state of a job in one budget.
 type claim struct {
 	ownedUntil time.Duration // 0 until the job first owns the budget
 	counted    usage         // its part of budget.all
-	goesFirst  bool          // it lacks memory, and younger jobs do not become the owner meanwhile
 }
 
 // usage is the memory of some jobs.
@@ -68,7 +68,7 @@ func (b *budget) hasOutlived(j *Job, now time.Duration) bool {
 
 // count must precede the methods below.
 func (b *budget) count(now time.Duration) {
-	b.all, b.next = usage{}, nil
+	b.all, b.next, b.pausedBy = usage{}, nil, nil
 	if b.limit == 0 {
 		return
 	}
@@ -78,7 +78,16 @@ func (b *budget) count(now time.Duration) {
 	for _, j := range b.jobs {
 		c, size := &j.claims[b.index], j.size()
 		c.counted = usage{total: size}
-		isNext := c.goesFirst
+		isNext := false
+		for _, r := range j.requests {
+			if r.lacksIn != b {
+				continue
+			}
+			isNext = isNext || r.starves
+			if b.pausedBy == nil && r.pausesAdmission(now) {
+				b.pausedBy = j
+			}
+		}
 		switch {
 		case j.stalled && c.ownedUntil == 0:
 			c.counted.lasting, c.counted.idle = size, size
@@ -112,7 +121,10 @@ func (b *budget) admits(j *Job, now time.Duration) bool {
 	if b.owner == j || b.hasOutlived(j, now) {
 		return true
 	}
-	return b.owner == nil && (b.next == nil || !b.next.isOlder(j))
+	precedes := func(other *Job) bool { return other != nil && other.isOlder(j) }
+	passesPause := j.hasLocks.Load() && !b.hadLocks
+	isHeldUp := precedes(b.next) || precedes(b.pausedBy) && !passesPause
+	return b.owner == nil && !isHeldUp
 }
 
 // admit makes j the owner, unless it has outlived that.

@@ -15,9 +15,10 @@ type request struct {
 	takeFailed bool // the memory was granted, but not there
 	releases   int  // Scheduler.releases at that time
 
-	lacks     bool          // the job is admitted, but the memory is not free
+	lacksIn   *budget       // admits the job, but has too little free; may be nil
 	lacksFrom time.Duration // when that was first so
 	hopeAt    time.Duration // when a job that could end that was last seen computing
+	starves   bool          // see budget.starves
 
 	err   error
 	ended chan struct{} // nil unless the caller waits
@@ -71,7 +72,7 @@ func (r *request) submit() chan struct{} {
 	j.pause()
 	j.updateWaits(now)
 	s.startMonitor()
-	if used := j.used.Load(); j.reserved > used || r.lacks {
+	if used := j.used.Load(); j.reserved > used || r.lacksIn != nil {
 		j.setReserved(min(j.reserved, used))
 		s.decideRequests()
 	}
@@ -87,12 +88,13 @@ func (b *budget) hasQueue(now time.Duration) bool {
 
 // lacks reports whether j waits for memory that is not free.
 func (j *Job) lacks() bool {
-	return slices.ContainsFunc(j.requests, func(r *request) bool { return r.lacks })
+	return slices.ContainsFunc(j.requests, func(r *request) bool { return r.lacksIn != nil })
 }
 
 // decide reports whether r is granted or refused, and sets r.err. The budgets must be counted.
 func (r *request) decide(now time.Duration) bool {
 	j := r.job
+	r.starves = false
 	bytes := j.used.Load() + r.bytes
 	var large []*budget
 	var short *budget // has too little free
@@ -104,7 +106,7 @@ func (r *request) decide(now time.Duration) bool {
 		}
 		if isLarge {
 			if !b.admits(j, now) {
-				return r.lacks && r.tryRestart(b, now) // older jobs wait for that
+				return r.lacksIn != nil && r.tryRestart(now) // older jobs may need its memory
 			}
 			large = append(large, b)
 		}
@@ -151,11 +153,16 @@ func (s *Scheduler) decideFor(now time.Duration, isChosen func(*Job) bool) {
 				j.user.quota.count(now)
 				counted = j.user
 			}
-			if r := j.requests[i]; r.decide(now) {
+			r := j.requests[i]
+			lackedIn, starved := r.lacksIn, r.starves
+			isDecided := r.decide(now)
+			if isDecided {
 				r.end()
-				j.count(now)
 			} else {
 				i++
+			}
+			if isDecided || r.lacksIn != lackedIn || r.starves != starved {
+				j.count(now)
 			}
 		}
 	}
@@ -166,7 +173,6 @@ func (r *request) end() {
 	j := r.job
 	close(r.ended)
 	r.ended, j.requests, j.checked = nil, without(j.requests, r), false
-	j.claims[0].goesFirst, j.claims[1].goesFirst = false, false
 	j.scheduler.requests--
 	j.updateWaits(j.scheduler.now())
 }

@@ -14,8 +14,8 @@ const (
 	// It applies only as long as some job computes.
 	restartDelay = time.Second
 
-	// admissionPause is how long a job that has begun and lacks memory holds up younger ones. That is
-	// all they lose to it if an endless job has the memory.
+	// admissionPause is how long a job that has begun and lacks memory holds up younger ones,
+	// counted also from each restart. There must be a limit, since an endless job may have that memory.
 	admissionPause = 4 * time.Second
 
 	// maxIdleWait is how long a job waits for memory that only stalled jobs have. They may be waiting
@@ -26,14 +26,14 @@ const (
 // resolve is decide for a job that is admitted, if other jobs leave less than its bytes of b.
 func (r *request) resolve(b *budget, bytes int64, now time.Duration) bool {
 	j := r.job
-	if !r.lacks {
-		r.lacks, r.lacksFrom, r.hopeAt = true, now, now
+	if r.lacksIn == nil {
+		r.lacksFrom, r.hopeAt = now, now
 	}
+	r.lacksIn = b
 	b.markWanted(j)
 	missing := bytes + b.others(j).total - b.limit
 	if soon := r.freedSoon(b); soon > 0 && soon >= missing {
 		r.hopeAt = now
-		b.setGoesFirst(j, r.pausesAdmission(b, now), now)
 		return false
 	}
 	if r.fallback == Spill {
@@ -47,15 +47,14 @@ func (r *request) resolve(b *budget, bytes int64, now time.Duration) bool {
 	if j.blockedFrom == 0 {
 		j.blockedFrom = now
 	}
-	starves := b.starves(j, missing-b.overdraft, now)
-	if !starves && r.tryRestart(b, now) {
+	r.starves = b.starves(j, missing-b.overdraft, now)
+	if !r.starves && r.tryRestart(now) {
 		return true
 	}
 	if b.isBusy(j) {
 		r.hopeAt = now
 	}
 	if now-r.hopeAt < maxIdleWait && !r.isDeadlocked(b) {
-		b.setGoesFirst(j, starves || r.pausesAdmission(b, now), now)
 		return false
 	}
 	if r.takeFailed { // otherwise take gets one try
@@ -66,19 +65,12 @@ func (r *request) resolve(b *budget, bytes int64, now time.Duration) bool {
 
 // pausesAdmission reports whether new jobs wait for r. They would take the memory that others
 // release, lack some too, and restart, while the jobs that have begun never get enough.
-func (r *request) pausesAdmission(b *budget, now time.Duration) bool {
-	if r.job.claims[b.index].ownedUntil == 0 {
+func (r *request) pausesAdmission(now time.Duration) bool {
+	j, b := r.job, r.lacksIn
+	if j.claims[b.index].ownedUntil == 0 || b.isSmall(j) {
 		return false
 	}
-	return now < b.pausedUntil || now-r.lacksFrom < admissionPause && b.isBusy(r.job)
-}
-
-// setGoesFirst changes whether j holds up younger jobs while it lacks memory.
-func (b *budget) setGoesFirst(j *Job, goesFirst bool, now time.Duration) {
-	if c := &j.claims[b.index]; c.goesFirst != goesFirst {
-		c.goesFirst = goesFirst
-		b.count(now)
-	}
+	return now < b.pausedUntil || now-r.lacksFrom < admissionPause && b.isBusy(j)
 }
 
 // freedSoon returns the memory of the jobs that are worth waiting for. These compute and are not
@@ -114,15 +106,17 @@ func (b *budget) starves(j *Job, missing int64, now time.Duration) bool {
 
 // lacksWith reports whether j waits for memory that is not free, and has a fallback.
 func (j *Job) lacksWith(fallback Fallback) bool {
-	return slices.ContainsFunc(j.requests, func(r *request) bool { return r.lacks && r.fallback == fallback })
+	return slices.ContainsFunc(j.requests, func(r *request) bool {
+		return r.lacksIn != nil && r.fallback == fallback
+	})
 }
 
 // tryRestart refuses r with ErrRestart if its job must restart, and reports whether it has.
-func (r *request) tryRestart(b *budget, now time.Duration) bool {
-	if !r.mustRestart(b, now) {
+func (r *request) tryRestart(now time.Duration) bool {
+	if !r.mustRestart(now) {
 		return false
 	}
-	j := r.job
+	j, b := r.job, r.lacksIn
 	r.err, b.pausedUntil = ErrRestart, now+admissionPause
 	j.claims[b.index].ownedUntil = 0 // it queues again
 	b.disown(j)
@@ -131,8 +125,8 @@ func (r *request) tryRestart(b *budget, now time.Duration) bool {
 
 // mustRestart reports whether the job of r has to release its memory for another that lacks some.
 // Of those that can, the youngest does.
-func (r *request) mustRestart(b *budget, now time.Duration) bool {
-	j := r.job
+func (r *request) mustRestart(now time.Duration) bool {
+	j, b := r.job, r.lacksIn
 	if r.fallback != Restart || now-r.lacksFrom < restartDelay && b.isBusy(j) {
 		return false
 	}
@@ -151,7 +145,7 @@ func (r *request) mustRestart(b *budget, now time.Duration) bool {
 }
 
 // sparedBytes returns the memory up to which a job does not restart. That is what a small job has,
-// unless those that lack memory together have more than the shared part.
+// unless the small jobs that lack memory and can restart together have more than the shared part.
 func (b *budget) sparedBytes() int64 {
 	var held int64
 	for _, j := range b.jobs {

@@ -432,6 +432,7 @@ func (ph *phases) readsSignOfZero(e plan.Expr) bool {
 }
 
 // ignoresSignOfZero reports whether e is known to have equal results for the operands 0 and -0.
+// These results may be 0 and -0 in turn, so the caller must also check what uses them.
 func ignoresSignOfZero(e plan.Expr) bool {
 	switch e := e.(type) {
 	case *plan.Call:
@@ -439,6 +440,8 @@ func ignoresSignOfZero(e plan.Expr) bool {
 		return isComparison || slices.Contains([]string{"+", "-", "*"}, e.Func.Name)
 	case *plan.Cast:
 		return e.To != column.String
+	case *plan.Subquery:
+		return false
 	}
 	return true
 }

@@ -71,6 +71,7 @@ func TestAnEarlyAggregateKeepsTheSignOfZero(t *testing.T) {
 		"SELECT n, COUNT(*) FROM d LEFT JOIN z ON d.k = z.k AND s >= CONCAT('x', f * 2) GROUP BY 1",
 		"SELECT n, COUNT(*) FROM d JOIN z ON d.k = z.k AND ATAN2(f, n) > 0 GROUP BY 1",
 		"SELECT CONCAT(s, f), COUNT(*) FROM d JOIN z USING (k) GROUP BY 1",
+		"SELECT n, COUNT(*) FROM d JOIN z ON d.k = z.k AND (SELECT MAX(ATAN2(f, n - i)) FROM range(2) r(i)) > 0 GROUP BY 1",
 		"SELECT CONCAT(s, fs), COUNT(*) FROM d JOIN l USING (k) GROUP BY 1",
 		"SELECT CONCAT(s, st), COUNT(*) FROM d JOIN l USING (k) GROUP BY 1",
 		"SELECT n, COUNT(DISTINCT CONCAT(s, f)) FROM d JOIN z USING (k) GROUP BY 1",
