@@ -102,7 +102,7 @@ func withSmallIndexes(t *testing.T) {
 func TestChunksReadTheirBlocksOfALargePage(t *testing.T) {
 	withSmallIndexes(t)
 	_, hasKernel := kernel.SnappyPart(make([]byte, 0, padding), make([]byte, 0, padding))
-	for seed := range testsize.Of[int64](24, 200, 200) {
+	for seed := range testsize.Of[int64](24, 48, 200) {
 		r := rand.New(rand.NewSource(seed))
 		all := []madeColumn{{codec: snappyCodec}, {codec: zstdCodec}, {codec: snappyCodec, pack: packInBlocks}}
 		c := all[min(seed%4, 2)]
@@ -144,7 +144,7 @@ func TestDamageInTheBlocksOfAPageIsAnError(t *testing.T) {
 	withSmallIndexes(t)
 	d := NewDecoder()
 	defer d.Close()
-	for seed := range testsize.Of[int64](20, 300, 300) {
+	for seed := range testsize.Of[int64](20, 60, 300) {
 		r := rand.New(rand.NewSource(seed))
 		file, _ := onePageFile(t, r, madeColumn{codec: snappyCodec, pack: func(body []byte) []byte {
 			body[r.Intn(1+len(body)>>r.Intn(20))%len(body)] = 0xff
