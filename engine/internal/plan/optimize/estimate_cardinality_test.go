@@ -55,3 +55,24 @@ func TestAnAggregateThatPicksAValueHasNoMoreThanItsArgument(t *testing.T) {
 		}
 	}
 }
+
+func TestAProductWithZeroHasOneValue(t *testing.T) {
+	table := &unevenTable{chunks: []column.Stats{{Rows: 4000, Distinct: 10}}}
+	table.fields, table.rows = []column.Field{{Name: "i", Type: column.Int}}, 4000
+	scan, i := &plan.Scan{Table: table, Cols: []int{0}}, &plan.Column{T: column.Int}
+	for factor, want := range map[column.Value]float64{
+		column.IntValue(0): 1, column.FloatValue(0): 1,
+		column.IntValue(3): optimize.Distinct(scan, i), column.FloatValue(0.5): optimize.Distinct(scan, i),
+	} {
+		k := &plan.Const{Value: factor}
+		for _, args := range [][]plan.Expr{{i, k}, {k, i}} {
+			product, err := plan.NewCall("*", args...)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := optimize.Distinct(scan, product); got != want {
+				t.Errorf("%s has %.0f values, want %.0f", product, got, want)
+			}
+		}
+	}
+}

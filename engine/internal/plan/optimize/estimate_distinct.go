@@ -91,7 +91,12 @@ func distinctOfCall(n plan.Node, c *plan.Call) float64 {
 		return values
 	}
 	switch c.Func.Name {
-	case "+", "-", "*", "/", "NEG", "LOWER", "UPPER", "TRIM", "CONCAT", "MD5", "COALESCE":
+	case "*":
+		if slices.ContainsFunc(c.Args[:2], isZero) {
+			return 1
+		}
+		return Distinct(n, c.Args[at])
+	case "+", "-", "/", "NEG", "LOWER", "UPPER", "TRIM", "CONCAT", "MD5", "COALESCE":
 		return Distinct(n, c.Args[at])
 	case "%", "DIV":
 		if at == 0 && c.Type() == column.Int {
@@ -99,6 +104,11 @@ func distinctOfCall(n plan.Node, c *plan.Call) float64 {
 		}
 	}
 	return distinctOfUnknown(n, c)
+}
+
+func isZero(e plan.Expr) bool {
+	k, ok := e.(*plan.Const)
+	return ok && (k.Value == column.IntValue(0) || k.Value == column.FloatValue(0))
 }
 
 // distinctOfUnknown is Distinct for any expression. A function of one column has no more
