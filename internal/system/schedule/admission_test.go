@@ -16,7 +16,7 @@ type phase struct {
 	cpu   time.Duration
 }
 
-// runPhases runs a job until it ends or has to restart, and returns how long it has waited for memory.
+// runPhases runs a job until it ends or has to restart, and returns its wait for memory.
 func (m *mix) runPhases(ctx context.Context, ticket Ticket, quota int64, phases ...phase) time.Duration {
 	ctx, j := m.Begin(ctx, ticket, quota)
 	defer j.End()

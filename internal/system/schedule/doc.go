@@ -34,8 +34,8 @@
 //
 //  1. A job gets at once a third of what the others leave of the shared third of the budget.
 //  2. For more it waits until it owns the budget: the oldest first, each while it grows, and for at
-//     most a second. After that it keeps what it has, takes what is free, and holds up nobody
-//     (budget.go).
+//     most a second. After that it keeps what it has, and holds up nobody while it takes what is
+//     free (budget.go).
 //  3. If too little is free, it waits for jobs that will end soon, and then spills, overdraws the
 //     budget, or waits on; of several that wait so, the youngest restarts. For some seconds, no
 //     younger job becomes the owner meanwhile (shortage.go).

@@ -15,7 +15,7 @@ const (
 	restartDelay = time.Second
 
 	// admissionPause is how long a job that has begun and lacks memory holds up younger ones,
-	// counted also from each restart. There must be a limit, since an endless job may have that memory.
+	// counted also from each restart. It needs a limit, since an endless job may have that memory.
 	admissionPause = 4 * time.Second
 
 	// maxIdleWait is how long a job waits for memory that only stalled jobs have. They may be waiting
