@@ -1,6 +1,8 @@
 package optimize
 
 import (
+	"math"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -10,6 +12,7 @@ import (
 // aggregates.
 const (
 	buildCost, probeCost, pairCost = 12, 3, 3 // for each row of a join
+	searchCost                     = 4        // for each step of a range join's binary search
 
 	// For each row of an aggregate:
 	rowCost, aggCost, distinctCost = 1.5, 1.5, 20
@@ -57,8 +60,21 @@ func (s *estimator) joinCost(n *plan.Join) float64 {
 	if isKept {
 		passing = 1
 	}
-	probing := max(passing, leastPassing) * (s.cost(probe) + probeCost*s.rows(probe))
+	perProbe := float64(probeCost)
+	if isRangeJoin(n) {
+		perProbe += searchCost * math.Log2(s.rows(build))
+	}
+	probing := max(passing, leastPassing) * (s.cost(probe) + perProbe*s.rows(probe))
 	return s.cost(build) + buildCost*s.rows(build) + probing + pairCost*(s.rows(n)+s.testedPairs(n, false))
+}
+
+// isRangeJoin reports whether n has no keys, and searches sorted rows.
+func isRangeJoin(n *plan.Join) bool {
+	if keys, _ := n.Keys(); keys != nil {
+		return false
+	}
+	ranges, _ := Inequalities(n)
+	return ranges != nil
 }
 
 // aggregateCost excludes the input.

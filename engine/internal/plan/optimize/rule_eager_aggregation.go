@@ -98,13 +98,11 @@ func overJoin(a *plan.Aggregate) *aggregatedJoin {
 	if Unnests(a) || slices.ContainsFunc(plan.Exprs(a), plan.VariesPerRow) {
 		return nil
 	}
-	e, in := &aggregatedJoin{top: a}, a.Input
-	if p, ok := in.(*plan.Project); ok && canRepeat(p) {
-		e.top = plan.MapExprs(a, func(x plan.Expr) plan.Expr { return substitute(x, p.Exprs) }).(*plan.Aggregate)
-		in = p.Input
-	}
+	e := &aggregatedJoin{top: a}
+	in := e.lift(a.Input)
 	if f, ok := in.(*plan.Filter); ok && !isFixed(f) {
-		e.filter, in = f.Cond, f.Input
+		e.filter = f.Cond
+		in = e.lift(f.Input)
 	}
 	j, ok := in.(*plan.Join)
 	if !ok || j.Kind == plan.Single || j.Kind == plan.Mark {
@@ -117,8 +115,20 @@ func overJoin(a *plan.Aggregate) *aggregatedJoin {
 	return e
 }
 
+// lift substitutes the expressions of n into those of e and returns the input of n, if n is a
+// projection that canRepeat. Otherwise it returns n.
+func (e *aggregatedJoin) lift(n plan.Node) plan.Node {
+	p, ok := n.(*plan.Project)
+	if !ok || !canRepeat(p) {
+		return n
+	}
+	below := func(x plan.Expr) plan.Expr { return substitute(x, p.Exprs) }
+	e.top, e.filter = plan.MapExprs(e.top, below).(*plan.Aggregate), below(e.filter)
+	return p.Input
+}
+
 // canRepeat reports whether p is over a join, and its expressions may replace each use of its
-// columns.
+// columns. hasJoins excludes volatile calls and subqueries.
 func canRepeat(p *plan.Project) bool {
 	return hasJoins(p) && isLiftable(p) && plan.Reporters(p.Exprs...) == 0
 }

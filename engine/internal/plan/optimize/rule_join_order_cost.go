@@ -92,10 +92,23 @@ func (g *joinGraph) surplusOf(c cut) float64 {
 	if _, isKey := plan.JoinKeyOf(cond, width); isKey {
 		return 0
 	}
-	if isSearchable(cond, width, c.splits) {
-		return min(rangeSurplus, all/2)
+	if !isSearchable(cond, width, c.splits) {
+		return all + testWeight(cond)
 	}
-	return all + testWeight(cond)
+	if isEitherOfTwoKeys(cond, width) { // a pair is a candidate at most once for each key
+		return min(math.Ln2, all/2)
+	}
+	return min(rangeSurplus, all/2)
+}
+
+func isEitherOfTwoKeys(cond plan.Expr, width int) bool {
+	or, ok := cond.(*plan.Logic)
+	if !ok || !or.Or || len(or.Args) != 2 {
+		return false
+	}
+	_, first := plan.JoinKeyOf(or.Args[0], width)
+	_, second := plan.JoinKeyOf(or.Args[1], width)
+	return first && second
 }
 
 // testWeight returns the logarithm of the number of candidates that one test of cond counts as. A

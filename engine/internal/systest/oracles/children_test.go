@@ -85,6 +85,25 @@ func TestAnEarlyAggregateKeepsTheSignOfZero(t *testing.T) {
 	}
 }
 
+// The second join tests the distinct values of its left side, which puts a projection above it.
+func TestAggregatesPassAFilterAndAProjection(t *testing.T) {
+	t.Parallel()
+	g, r := newRig(t, 70, family...), NewRand(*seed)
+	moved := 0
+	for range testsize.Of(8, 20, 60) {
+		q := Choose(r, "SELECT c.region, {COUNT(*)|COUNT(v.id)|SUM(v.t)|COUNT(DISTINCT c.id)}, {SUM(p.t)|MIN(v.s)|COUNT(v.c)} "+
+			"FROM c JOIN c twin ON twin.id = c.id LEFT JOIN (p {LEFT|} JOIN v ON v.c = p.c) ON (c.id * twin.id + p.c) % 13 = 0 "+
+			"WHERE {p.t IS NULL OR c.id > 5|COALESCE(p.t, 0) < 2|COALESCE(v.t, c.id) > 1} GROUP BY 1")
+		g.checkInMemory(t, q, q)
+		if text := g.explain(t, q); strings.Contains(text, "<=>") && strings.Count(text, "Aggregate") > 1 {
+			moved++
+		}
+	}
+	if moved == 0 {
+		t.Error("no aggregate has moved below a join")
+	}
+}
+
 func TestThreeChildrenGiveTheResultsOfEachAlone(t *testing.T) {
 	t.Parallel()
 	e, r := OpenEngine(t, Options{}), NewRand(*seed)
