@@ -15,7 +15,7 @@ import (
 // markSites gives each join of root, and each operator below one, a plan.JoinCheck for those of its
 // expressions whose bad values can be found again.
 func markSites(root plan.Node) plan.Node {
-	sites := 0
+	sites, known := 0, reruns{}
 	var visit func(n plan.Node, isJoined bool) plan.Node
 	visit = func(n plan.Node, isJoined bool) plan.Node {
 		isJoined = isJoined || isJoinOrItsFilter(n)
@@ -23,7 +23,7 @@ func markSites(root plan.Node) plan.Node {
 		if !isJoined {
 			return marked
 		}
-		parts := slices.DeleteFunc(failingPartsOf(n), func(x plan.Expr) bool { return !canFindAgain(operandRows(n), x) })
+		parts := known.partsToMark(n)
 		if len(parts) == 0 {
 			return marked
 		}
@@ -32,7 +32,7 @@ func markSites(root plan.Node) plan.Node {
 		var mark func(e plan.Expr) plan.Expr
 		mark = func(e plan.Expr) plan.Expr {
 			switch {
-			case slices.Contains(parts, e):
+			case parts[e]:
 				return withMarks(e, check)
 			case conditionsOf(n) != nil:
 				return mapChildren(e, mark)
@@ -80,12 +80,37 @@ func operandRows(n plan.Node) plan.Node {
 	return n.Inputs()[0]
 }
 
+// reruns caches canRunAgain, which each part of a long condition would otherwise repeat.
+type reruns map[plan.Node]bool
+
+func (r reruns) canRunAgain(n plan.Node) bool {
+	if _, ok := r[n]; !ok {
+		r[n] = canRunAgain(n)
+	}
+	return r[n]
+}
+
+// partsToMark returns the set of the failingPartsOf n whose bad values can be found again.
+func (r reruns) partsToMark(n plan.Node) map[plan.Expr]bool {
+	failing := failingPartsOf(n)
+	if len(failing) == 0 {
+		return nil
+	}
+	rows, parts := operandRows(n), map[plan.Expr]bool{}
+	for _, x := range failing {
+		if r.canFindAgain(rows, x) {
+			parts[x] = true
+		}
+	}
+	return parts
+}
+
 // canFindAgain reports whether checker.possible has the values of e for all rows of n.
-func canFindAgain(n plan.Node, e plan.Expr) bool {
+func (r reruns) canFindAgain(n plan.Node, e plan.Expr) bool {
 	if !canComputeAgain(e) {
 		return false
 	}
-	if canRunAgain(n) {
+	if r.canRunAgain(n) {
 		return true
 	}
 	switch n := n.(type) {
@@ -94,11 +119,11 @@ func canFindAgain(n plan.Node, e plan.Expr) bool {
 	case *plan.Limit:
 		return false
 	case *plan.Union:
-		return !slices.ContainsFunc(n.Ins, func(in plan.Node) bool { return !canFindAgain(in, e) })
+		return !slices.ContainsFunc(n.Ins, func(in plan.Node) bool { return !r.canFindAgain(in, e) })
 	}
 	return !refersTo(e, func(i int) bool {
 		from := plan.Origin(n, &plan.Column{Index: i})
-		return from.Input == nil || from.Padded || !canFindAgain(from.Input, from.Expr)
+		return from.Input == nil || from.Padded || !r.canFindAgain(from.Input, from.Expr)
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
@@ -71,5 +72,26 @@ func TestALongListOfTuplesSkipsChunksAndStaysOneCondition(t *testing.T) {
 	Expect(t, e, "SELECT COUNT(*) FROM t WHERE mixed = -1 => 10")
 	if !testing.Short() {
 		Expect(t, e, "SELECT COUNT(*) FROM t WHERE (id, run) IN "+pairs(50_000)+" => 370")
+	}
+}
+
+// The window keeps the rows from being computed again. Each tuple must not ask that anew.
+func TestTuplesThatCanFailArePlannedAboutAsFastAsOthers(t *testing.T) {
+	e := OpenEngine(t, Options{Threads: 1, Dialect: "duckdb"})
+	RunAll(t, e, "CREATE TABLE a AS SELECT i AS id, i % 7 AS k, i::TEXT AS v FROM range(100) r(i)")
+	leastTime := func(value string) time.Duration {
+		q := "EXPLAIN SELECT a.id FROM a LEFT JOIN LATERAL (SELECT b.k, " + value + " AS v FROM a b " +
+			"JOIN a c ON c.id = b.k WHERE b.k = a.k ORDER BY b.id LIMIT 1) x ON true " +
+			"LEFT JOIN a d ON d.id = x.v WHERE (x.k, x.v) IN " + pairs(1000)
+		least := time.Hour
+		for range 3 {
+			start := time.Now()
+			RowsOf(t, e, q)
+			least = min(least, time.Since(start))
+		}
+		return least
+	}
+	if plain, cast := leastTime("b.id"), leastTime("b.v::INTEGER"); cast > 15*plain {
+		t.Errorf("planning takes %v with a cast, and %v without", cast, plain)
 	}
 }
