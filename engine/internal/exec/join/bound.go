@@ -22,8 +22,8 @@ import (
 type bound struct {
 	optimize.Inequality // Left is the build side
 	probe               *eval.Program
-	strings             []string // build values: first by row, later sorted and distinct
-	words               []uint64 // build words: first by row, later by position in the index
+	strings             sortedStrings // build values
+	words               []uint64      // build words: first by row, later by position in the index
 
 	// These serve all bounds but the one by which the index is sorted.
 	least []uint64 // the running minimum of words within each slot
@@ -34,6 +34,7 @@ type bound struct {
 // false if the expression fails for a row: other conditions may keep that row from it.
 func (c *bound) load(ctx context.Context, j *Join, all []*vector.Batch, excluded bitmap, n int) (ok bool, err error) {
 	c.words = column.MakeHuge[uint64](n)
+	var texts []string
 	values, null, row, failed := eval.New(c.Left), newBitmap(n), 0, false
 	room := vector.NewRoom(j.memory, func(b *vector.Batch) error {
 		v, err := values.Eval(b)
@@ -51,8 +52,8 @@ func (c *bound) load(ctx context.Context, j *Join, all []*vector.Batch, excluded
 			key.OrderedWords(c.words[row-b.Len():row], v, nil)
 			return nil
 		}
-		c.strings = append(c.strings, v.Owned().Strings()...)
-		return j.builders[0].memory.Use(v.TextLen() + 40*int64(b.Len()))
+		texts = append(texts, v.Owned().Strings()...)
+		return j.builders[0].memory.Use(v.TextLen() + 48*int64(b.Len()))
 	})
 	for _, b := range all {
 		b.Stop = ctx.Err
@@ -64,7 +65,7 @@ func (c *bound) load(ctx context.Context, j *Join, all []*vector.Batch, excluded
 			return false, err
 		}
 	}
-	if err := c.rankStrings(ctx); err != nil {
+	if err := c.rankStrings(ctx, texts); err != nil {
 		return false, err
 	}
 	for i := range c.words {
@@ -91,19 +92,19 @@ func (c *bound) flip() uint64 {
 }
 
 // rankStrings gives the strings odd words in their order. Even words are for those between them.
-func (c *bound) rankStrings(ctx context.Context) error {
-	rows := vector.Range(0, len(c.strings))
-	if err := kernel.SortFunc(rows, ctx.Err, func(a, b int32) int { return strings.Compare(c.strings[a], c.strings[b]) }); err != nil {
+func (c *bound) rankStrings(ctx context.Context, texts []string) error {
+	rows := vector.Range(0, len(texts))
+	if err := kernel.SortFunc(rows, ctx.Err, func(a, b int32) int { return strings.Compare(texts[a], texts[b]) }); err != nil {
 		return err
 	}
 	distinct := make([]string, 0, len(rows))
 	for i, row := range rows {
-		if i == 0 || c.strings[row] != distinct[len(distinct)-1] {
-			distinct = append(distinct, c.strings[row])
+		if i == 0 || texts[row] != distinct[len(distinct)-1] {
+			distinct = append(distinct, texts[row])
 		}
 		c.words[row] = uint64(2*len(distinct) - 1)
 	}
-	c.strings = distinct
+	c.strings = newSortedStrings(distinct)
 	return nil
 }
 
@@ -112,7 +113,7 @@ func (c *bound) rankStrings(ctx context.Context) error {
 func (c *bound) setLimits(limits []uint64, excluded []bool, v *vector.Vec) {
 	if v.Type == column.String {
 		for i, s := range v.Strings() {
-			rank, found := slices.BinarySearch(c.strings, s)
+			rank, found := c.strings.search(s)
 			limits[i] = uint64(2 * rank)
 			if found {
 				limits[i]++
