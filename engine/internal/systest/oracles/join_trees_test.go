@@ -208,6 +208,11 @@ func (g *joinTrees) query() (sql string, ordered bool) {
 		order := slices.Concat(in.keys[:2], in.values[:1])
 		if g.IntN(2) == 0 {
 			order = slices.Concat(in.keys, in.values)
+			for _, text := range in.texts {
+				if strings.Contains(sub, "CAST("+text) { // rows that tie must have the same value
+					order = append(order, text)
+				}
+			}
 		} else {
 			value = "COUNT(*) FROM t2 WHERE t2.k = " + in.keys[0]
 		}
