@@ -12,18 +12,22 @@ import (
 type sortedStrings struct {
 	all    []string
 	prefix string   // with which they all begin
-	heads  []uint64 // the next 8 bytes of each
+	heads  []uint64 // the distinct values of their next 8 bytes
+	starts []int32  // the first string with each head, and then the number of all
 }
 
 // newSortedStrings takes distinct strings in their order.
 func newSortedStrings(all []string) sortedStrings {
-	x := sortedStrings{all: all, heads: make([]uint64, len(all))}
+	x := sortedStrings{all: all, heads: make([]uint64, 0, len(all)), starts: make([]int32, 0, len(all)+1)}
 	if len(all) > 0 {
 		x.prefix = radix.SharedPrefix(all[0], all[len(all)-1])
 	}
 	for i, s := range all {
-		x.heads[i] = key.PrefixWord(s[len(x.prefix):])
+		if head := key.PrefixWord(s[len(x.prefix):]); i == 0 || head != x.heads[len(x.heads)-1] {
+			x.heads, x.starts = append(x.heads, head), append(x.starts, int32(i))
+		}
 	}
+	x.starts = append(x.starts, int32(len(all)))
 	return x
 }
 
@@ -37,15 +41,12 @@ func (x *sortedStrings) search(s string) (rank int, found bool) {
 		return len(x.all), false
 	}
 	head := key.PrefixWord(rest)
-	first := countBelow(x.heads, head)
-	if first == len(x.heads) || x.heads[first] != head {
+	at := countBelow(x.heads, head)
+	first := int(x.starts[at])
+	if at == len(x.heads) || x.heads[at] != head {
 		return first, false
 	}
-	end := len(x.heads)
-	if head+1 != 0 {
-		end = first + countBelow(x.heads[first:], head+1)
-	}
-	rank, found = slices.BinarySearch(x.all[first:end], s)
+	rank, found = slices.BinarySearch(x.all[first:x.starts[at+1]], s)
 	return first + rank, found
 }
 
