@@ -252,7 +252,24 @@ func (s *estimator) groups(n plan.Node, keys []plan.Expr) float64 {
 			known = s.likelyClosure(n, known).columns
 		}
 	}
-	return s.combinations(n, independent)
+	return min(s.combinations(n, independent), s.operandCombinations(n, independent))
+}
+
+// operandCombinations returns the combinations of the columns from which some keys are computed.
+// The keys have no more, but combinations can follow only columns into the inputs of n.
+func (s *estimator) operandCombinations(n plan.Node, keys []plan.Expr) float64 {
+	if !slices.ContainsFunc(keys, isComputed) || slices.ContainsFunc(keys, plan.VariesPerRow) {
+		return math.Inf(1)
+	}
+	used := columnsAmong(n)
+	used.addUsed(keys...)
+	var operands []plan.Expr
+	for i, c := range plan.ColumnsOf(n) {
+		if used[i] {
+			operands = append(operands, c)
+		}
+	}
+	return s.combinations(n, operands)
 }
 
 // maxDeterminingKeys is the number of keys of an aggregate of which groups asks what they

@@ -31,9 +31,7 @@ type cut struct {
 }
 
 // runsOnce reports whether the joins of a, or those of b, are not repeatable.
-func (g *joinGraph) runsOnce(a, b relations) bool {
-	return slices.ContainsFunc(g.runOnce, func(t relations) bool { return t.in(a) || t.in(b) })
-}
+func (g *joinGraph) runsOnce(a, b relations) bool { return (a|b)&g.runOnce != 0 }
 
 // candidates returns how many pairs of rows the join of a and b looks at to find its rows.
 func (g *joinGraph) candidates(a, b relations, rows float64) float64 {

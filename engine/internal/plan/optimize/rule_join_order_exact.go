@@ -16,10 +16,7 @@ const maxPairs = 10_000
 func (g *joinGraph) exact() []*joinTree {
 	var parts []*joinTree
 	for left := relations(1)<<len(g.rows) - 1; left != 0; {
-		set := left & -left
-		for next := g.neighboursOf(set); next != 0; next = g.neighboursOf(set) {
-			set |= next
-		}
+		set := g.componentOf(left & -left)
 		left &^= set
 		e := &enumeration{joinGraph: g}
 		if t := e.best(set); t != nil {
@@ -31,6 +28,14 @@ func (g *joinGraph) exact() []*joinTree {
 		}
 	}
 	return parts
+}
+
+// componentOf returns s and all relations that links connect with it.
+func (g *joinGraph) componentOf(s relations) relations {
+	for next := g.neighboursOf(s); next != 0; next = g.neighboursOf(s) {
+		s |= next
+	}
+	return s
 }
 
 // neighboursOf returns the neighbours of the relations in s that are not in s.

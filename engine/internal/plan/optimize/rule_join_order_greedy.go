@@ -20,7 +20,7 @@ type joinGraph struct {
 	factors       []float64 // by which each relation multiplies the rows of a join, before conditions
 
 	tested     []pairTests     // for each dependent relation
-	runOnce    []relations     // a relation that is not repeatable, or those of a join that warns
+	runOnce    relations       // those that are not repeatable
 	hyperedges []int           // indexes of conditions
 	surplus    map[cut]float64 // caches surplusOf
 }
@@ -48,15 +48,12 @@ func newJoinGraph(r *region, s *estimator) *joinGraph {
 		g.rows[i] = math.Log(s.rows(rel))
 		g.factors = append(g.factors, g.rows[i])
 		if !repeatable(rel) {
-			g.runOnce = append(g.runOnce, 1<<i)
+			g.runOnce |= 1 << i
 		}
 		if d := r.joins[i]; d != nil {
 			j, kept := d.over(rel)
 			g.factors[i], g.tested[i] = math.Log(s.joinRows(j)/s.rows(kept)), s.pairTests(j, kept)
 			g.link(d.uses | 1<<i)
-			if plan.Reporters(plan.Exprs(d.written)...) > 0 {
-				g.runOnce = append(g.runOnce, d.uses|1<<i)
-			}
 		}
 	}
 	for _, class := range r.classes {
@@ -89,9 +86,6 @@ func newJoinGraph(r *region, s *estimator) *joinGraph {
 	g.surplus = map[cut]float64{}
 	for i, c := range r.conds {
 		g.selectivities = append(g.selectivities, math.Log(max(1e-9, Selectivity(r.overRelations(c.Expr)))))
-		if plan.Reporters(c.Expr) > 0 {
-			g.runOnce = append(g.runOnce, c.uses)
-		}
 		if c.isHyperedge() {
 			g.hyperedges = append(g.hyperedges, i)
 		}
@@ -99,19 +93,18 @@ func newJoinGraph(r *region, s *estimator) *joinGraph {
 			g.link(c.uses)
 		}
 	}
-	g.linkIsolated()
+	g.linkComponents()
 	g.findPairs()
 	return g
 }
 
-// linkIsolated links a relation whose only conditions have three or more relations, such as an OR,
-// to these. Otherwise it would be joined last, when others may have multiplied the rows.
-func (g *joinGraph) linkIsolated() {
-	for i := range g.neighbours {
-		for _, c := range g.conds {
-			if g.neighbours[i] == 0 && c.uses&(1<<i) != 0 {
-				g.link(c.uses)
-			}
+// linkComponents links the relations of a condition with three or more, such as an OR, unless other
+// conditions connect them. Otherwise its join would come last, when others may have multiplied the
+// rows, or have made a side that cannot be split.
+func (g *joinGraph) linkComponents() {
+	for _, c := range g.conds {
+		if !c.uses.in(g.componentOf(c.uses & -c.uses)) {
+			g.link(c.uses)
 		}
 	}
 }

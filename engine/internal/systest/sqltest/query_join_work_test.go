@@ -201,6 +201,45 @@ func TestAnOrOfThreeTablesIsTestedBeforeRowsMultiply(t *testing.T) {
 	}
 }
 
+// Only the OR connects store and town with the others. The side of a window cannot be split.
+func TestAnOrOfThreeTablesIsSplitBeforeTheJoinWithAWindow(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e, "CREATE TABLE visit AS SELECT i AS id, i % 500 AS store, i % 900 AS product FROM range(20000) r(i)",
+		"CREATE TABLE answer AS SELECT i AS visit, i % 499 AS store, i::TEXT AS code FROM range(20000) r(i)",
+		"CREATE TABLE store AS SELECT i AS id, i % 100 AS zip, (i % 100)::TEXT AS code FROM range(500) r(i)",
+		"CREATE TABLE town AS SELECT i AS zip, i % 8 AS state FROM range(100) r(i)",
+		"CREATE TABLE product AS SELECT i AS id, i % 100 AS zip FROM range(300) r(i)")
+	for _, joins := range []string{
+		"answer a ON a.visit = v.id JOIN store s ON s.id = v.store OR s.id = a.store JOIN town t ON t.zip = s.zip",
+		// A key that warns does not keep a side from being split.
+		"answer a ON a.code::INTEGER = v.id JOIN store s ON s.id = v.store OR s.id = a.store JOIN town t ON t.zip = s.zip",
+	} {
+		plan := Text(t, e, "EXPLAIN SELECT median(state + place) FROM visit v JOIN "+joins+` JOIN (
+			SELECT id, row_number() OVER (ORDER BY state) AS place FROM product JOIN town USING (zip)
+		) p ON p.id = v.product`, false)
+		if strings.Contains(plan, " OR ") || !strings.Contains(plan, "Union of 2") {
+			t.Errorf("the OR is not split:\n%s", plan)
+		}
+	}
+}
+
+// The 300 products have no more values of an expression than of their ids.
+func TestRowsAreGroupedByAComputedKeyBeforeTheyMultiply(t *testing.T) {
+	t.Parallel()
+	const sales = 30_000
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e, "CREATE TABLE product AS SELECT i AS id, i * 7 % 40 AS team, i AS price FROM range(300) r(i)",
+		"CREATE TABLE review AS SELECT i % 300 AS product FROM range(6000) r(i)",
+		fmt.Sprintf("CREATE TABLE sale AS SELECT i AS id, i %% 300 AS product FROM range(%d) r(i)", sales))
+	const query = `SELECT p.team, sum(CASE WHEN s.id NOT IN (5, 77) THEN price END)
+		FROM (SELECT a.id, b.team, a.price FROM product a JOIN product b ON a.price = b.id) p
+		JOIN review r ON r.product = p.id LEFT JOIN sale s ON p.id + 1 = s.product + 1 GROUP BY 1`
+	if most := largestStep(t, e, query); most > 2*sales {
+		t.Errorf("a step has %d rows:\n%s", most, Text(t, e, "EXPLAIN ANALYZE "+query, false))
+	}
+}
+
 // The subquery fails for field 7, and the one without MAX also for the several rows of field 8.
 func TestASubqueryUnderSeveralConditionsIsJoinedOnce(t *testing.T) {
 	t.Parallel()
