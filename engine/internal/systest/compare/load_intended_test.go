@@ -52,14 +52,17 @@ var intentions = []intention{
 		return strings.Contains(l.typ, "INT") && (isKept || c.dropsWarning("not "+l.typ))
 	}},
 	{"stores what COPY stores, and has its warnings", func(_ *load, c change) bool { return c.isLikeCopy }},
+	{"It ignored `on_mismatch` for times and UUIDs, whose NULLs now violate NOT NULL", func(l *load, c change) bool {
+		wasKept := !l.isStrict && (l.isTime() || l.typ == "UUID")
+		return l.way == byInsert && wasKept && l.toleratesMismatches() && c.addsError("column v of t is NOT NULL")
+	}},
 	{"names a bad value once", func(l *load, c change) bool {
 		return l.way == byInsert && l.option != "" && c.dropsWarning("the first bad value is in")
 	}},
 	{"have their ISO form as text", func(l *load, c change) bool {
-		isTime := slices.Contains([]string{"DATE", "TIME", "TIMESTAMP", "TIMESTAMPTZ", "INTERVAL"}, l.typ)
 		isShown := l.dialect == "postgres" || l.dialect == "duckdb" && l.isStrict
 		stored := regexp.MustCompile("^\\d+, `[^`]*`").FindString // without its text
-		return isTime && isShown && c.of == ofValues && stored(c.now) != "" && stored(c.before) == stored(c.now)
+		return l.isTime() && isShown && c.of == ofValues && stored(c.now) != "" && stored(c.before) == stored(c.now)
 	}},
 	{"A TIME is cut to microseconds", func(l *load, c change) bool {
 		isCut := c.of == ofValues && c.now == strings.ReplaceAll(c.before, "123456789", "123456")
@@ -146,6 +149,14 @@ func isReworded(before, now string) bool {
 	return slices.ContainsFunc(rewordings, func(r [2]string) bool {
 		return strings.Contains(before, r[0]) && strings.Contains(now, r[1])
 	})
+}
+
+func (l *load) isTime() bool {
+	return slices.Contains([]string{"DATE", "TIME", "TIMESTAMP", "TIMESTAMPTZ", "INTERVAL"}, l.typ)
+}
+
+func (l *load) toleratesMismatches() bool {
+	return slices.Contains([]string{"on_mismatch = 'null'", "on_mismatch = 'skip'", "ignore_errors = true"}, l.option)
 }
 
 func (l *load) isNested() bool {
