@@ -256,9 +256,10 @@ func (s *estimator) groups(n plan.Node, keys []plan.Expr) float64 {
 }
 
 // operandCombinations returns the combinations of the columns from which some keys are computed.
-// The keys have no more, but combinations can follow only columns into the inputs of n.
+// That bounds the groups of the keys. The method combinations misses this bound, since it follows
+// only plain columns into the inputs of n.
 func (s *estimator) operandCombinations(n plan.Node, keys []plan.Expr) float64 {
-	if !slices.ContainsFunc(keys, isComputed) || slices.ContainsFunc(keys, plan.VariesPerRow) {
+	if !slices.ContainsFunc(keys, isComputed) || slices.ContainsFunc(keys, plan.Volatile) {
 		return math.Inf(1)
 	}
 	used := columnsAmong(n)

@@ -20,7 +20,7 @@ type joinGraph struct {
 	factors       []float64 // by which each relation multiplies the rows of a join, before conditions
 
 	tested     []pairTests     // for each dependent relation
-	runOnce    relations       // those that are not repeatable
+	runOnce    relations       // the relations that are not repeatable
 	hyperedges []int           // indexes of conditions
 	surplus    map[cut]float64 // caches surplusOf
 }
@@ -98,14 +98,18 @@ func newJoinGraph(r *region, s *estimator) *joinGraph {
 	return g
 }
 
-// linkComponents links the relations of a condition with three or more, such as an OR, unless other
-// conditions connect them. Otherwise its join would come last, when others may have multiplied the
+// linkComponents links the relations of each condition that spans components of the graph, such as
+// an OR of three tables. Otherwise its join would come last, when others may have multiplied the
 // rows, or have made a side that cannot be split.
 func (g *joinGraph) linkComponents() {
+	var spanning []relations // linked at the end, so that the order of conditions does not matter
 	for _, c := range g.conds {
 		if !c.uses.in(g.componentOf(c.uses & -c.uses)) {
-			g.link(c.uses)
+			spanning = append(spanning, c.uses)
 		}
+	}
+	for _, s := range spanning {
+		g.link(s)
 	}
 }
 

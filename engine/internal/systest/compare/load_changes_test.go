@@ -18,6 +18,8 @@ type change struct {
 	isLikeCopy bool
 	// isLikeCSV says the same of the strings of a Parquet file, and a CSV file with them.
 	isLikeCSV bool
+	// errorOfCopy is the error of a COPY of the files of an INSERT, if it has one.
+	errorOfCopy string
 }
 
 type aspect string

@@ -52,9 +52,11 @@ var intentions = []intention{
 		return strings.Contains(l.typ, "INT") && (isKept || c.dropsWarning("not "+l.typ))
 	}},
 	{"stores what COPY stores, and has its warnings", func(_ *load, c change) bool { return c.isLikeCopy }},
-	{"It ignored `on_mismatch` for times and UUIDs, whose NULLs now violate NOT NULL", func(l *load, c change) bool {
+	{"a time or UUID that stayed text may become NULL, and violate NOT NULL", func(l *load, c change) bool {
 		wasKept := !l.isStrict && (l.isTime() || l.typ == "UUID")
-		return l.way == byInsert && wasKept && l.toleratesMismatches() && c.addsError("column v of t is NOT NULL")
+		const violation = "column v of t is NOT NULL"
+		failsLikeCopy := c.addsError(violation) && strings.Contains(c.errorOfCopy, violation)
+		return wasKept && l.toleratesMismatches() && failsLikeCopy
 	}},
 	{"names a bad value once", func(l *load, c change) bool {
 		return l.way == byInsert && l.option != "" && c.dropsWarning("the first bad value is in")

@@ -124,6 +124,7 @@ func (r loadRig) changes(l *load, before, now loaded) []change {
 	all := changesBetween(before, now)
 	for i, c := range all {
 		all[i].isLikeCopy, all[i].isLikeCSV = c.agrees(now, copied), c.agrees(now, ofCSV)
+		all[i].errorOfCopy = copied.err
 	}
 	return all
 }
