@@ -35,8 +35,8 @@
 // which is a simple form of the conflict rules of Moerkotte, Fender and Eich (2013). Up to 10,000
 // pairs of sets of tables are compared; beyond that, the two parts with the smallest result are
 // joined first. A join costs the pairs that it tests (rule_join_order_cost.go). A cross product is
-// considered if it lets a comparison of three tables become a join key. More than 64 tables become
-// several regions.
+// considered if it lets a comparison of three tables become a join key, or if only a condition of
+// three tables connects them. More than 64 tables become several regions.
 //
 // Estimates come from statistics, and from trying each filter on up to 16,000 rows, since no
 // statistics know how many rows pass a LIKE. A Parquet or Arrow file is sampled in one chunk, and

@@ -111,9 +111,11 @@ func (c *checker) hasBadValues(n plan.Node, x plan.Expr) bool {
 			return c.hasBadValues(n.Right, plan.Shift(x, -width))
 		}
 		return true
-	case *plan.Filter:
-		if plan.Has[*plan.Join](n) {
-			return c.hasBadValues(n.Input, x)
+	case *plan.Filter, *plan.Sort, *plan.Window:
+		in := n.Inputs()[0]
+		isAdded := func(col int) bool { return col >= plan.WidthOf(in) }
+		if plan.Has[*plan.Join](n) && !refersTo(x, isAdded) {
+			return c.hasBadValues(in, x)
 		}
 	case *plan.Project:
 		if !refersTo(x, func(i int) bool { return isComputed(n.Exprs[i]) }) {

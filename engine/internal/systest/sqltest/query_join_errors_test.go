@@ -312,6 +312,30 @@ func TestTheTopRowsOfAJoinWithTiesAreNotComputedTwice(t *testing.T) {
 		SELECT count(DISTINCT b.id), max(w + x + y + z) > 0 FROM b LEFT JOIN (FROM sorted LIMIT 30) t ON t.id = b.id OR t.id = b.id + 100 => 40 true`)
 }
 
+// If g.least were unknown, the joins could have 400 billion rows. The check of the bad values must
+// not list these only to learn whether the key of the subquery can fail.
+func TestACheckDoesNotListThePossibleRowsOfSortedJoins(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e, "SET statement_timeout = '60s'",
+		`CREATE TABLE answer AS
+			SELECT i AS id, i % 2 AS field, IF(i % 2 = 0, (i % 7)::TEXT, 'blue') AS value FROM range(40001) r(i)`,
+		"CREATE TABLE field AS SELECT i AS id, i = 0 AS is_number FROM range(2) r(i)",
+		"CREATE TABLE store AS SELECT i AS id, 10 * i AS size FROM range(1000) r(i)",
+		`CREATE VIEW stores AS SELECT n.* FROM (
+			SELECT DISTINCT a.id, field, s.id AS value FROM answer a JOIN store s ON s.id = value::INTEGER
+		) n JOIN field f ON f.id = n.field AND is_number`,
+		`CREATE VIEW numbers AS SELECT a.* FROM (
+			SELECT id, field, min(value::INTEGER) OVER (PARTITION BY id, field) AS value FROM answer
+		) a JOIN field f ON f.id = a.field AND is_number`)
+	rows := RowsOf(t, e, `SELECT n.id, (SELECT size FROM store WHERE id + 1 = n.value::SMALLINT + 1)
+		FROM (SELECT field, min(value) AS least FROM stores GROUP BY 1) g
+		JOIN store s ON s.id = g.least JOIN numbers n ON n.field = g.field ORDER BY n.id DESC LIMIT 1`)
+	if len(rows) != 1 || rows[0][0].Int != 40000 || rows[0][1].Int != 20 {
+		t.Errorf("got %v, want 40000 and 20", rows)
+	}
+}
+
 // The row with the bad value has no key. If it passed the filter, NOT IN would be true for no row.
 func TestABadRowWithoutAKeyCountsForNotIn(t *testing.T) {
 	t.Parallel()
