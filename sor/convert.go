@@ -139,7 +139,11 @@ func (w *worker) bools(j int) {
 		case words && e-s == 5 && string(v.buf[s:e]) == "false":
 			slots[i], hasWord = false, true
 		default:
-			slots[i] = w.unusual(j, i, s, e).Bool()
+			value, isKnown := w.castBools[j][string(v.buf[s:e])]
+			if !isKnown {
+				value = w.unusual(j, i, s, e).Bool()
+			}
+			slots[i] = value
 			if s < e && !found.HasWord {
 				text, _ := w.field(j, i)
 				found.addBool(text)

@@ -96,9 +96,27 @@ func (w *worker) castQueued(j int, set func(row int, v column.Value)) {
 		} else if c.Effect != "" {
 			text, quoted := w.field(j, q.rows[i])
 			w.noteCast(j, c, q.texts[i], text, quoted)
+		} else if c.Value.Valid && w.types[j] == column.Bool {
+			w.rememberBool(j, q.rows[i], c.Value.Bool())
 		}
 		set(q.rows[i], c.Value)
 	}
+}
+
+// rememberBool keeps the value that a cast has given to a field without a warning, by the text of
+// the field with its quotes. A BOOL column has few texts, such as yes and no, and a cast is slow.
+func (w *worker) rememberBool(j, row int, value bool) {
+	const maxTexts, maxBytes = 32, 16
+	v := &w.scanner.vector
+	place := v.column(j)[row*2*v.stride:]
+	field := v.buf[place[0]+2 : place[1]]
+	if len(w.castBools[j]) == maxTexts || len(field) > maxBytes {
+		return
+	}
+	if w.castBools[j] == nil {
+		w.castBools[j] = map[string]bool{}
+	}
+	w.castBools[j][string(field)] = value
 }
 
 // noteCast counts a value of column j that the cast of text has changed. The text of a number was

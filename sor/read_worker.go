@@ -102,6 +102,7 @@ type worker struct {
 	awaitsSeparator  bool                    // see reader.awaitsSeparator
 	numbers          []byte                  // the results of plainNumber
 	queue            castQueue
+	castBools        []map[string]bool // see rememberBool
 	screened         []int
 	screenedCodes    []screenedCodes
 	seeksUnclearDate []bool // see lacksOrder
@@ -127,6 +128,7 @@ func newWorker(rd *reader) *worker {
 	w.rounded, w.notNull = rd.schema.roundedKinds(), rd.notNullColumns()
 	w.insertWatches = rd.newWatches()
 	w.awaitsSeparator = rd.awaitsSeparator()
+	w.castBools = make([]map[string]bool, len(rd.report.Fields))
 	w.lines.blind = !rd.layout.OpenRows || rd.guessesCuts()
 	for i, f := range rd.report.Fields {
 		w.types, w.converters = append(w.types, f.Type), append(w.converters, rd.newConverter(i))
