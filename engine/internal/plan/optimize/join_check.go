@@ -111,10 +111,14 @@ func (c *checker) hasBadValues(n plan.Node, x plan.Expr) bool {
 			return c.hasBadValues(n.Right, plan.Shift(x, -width))
 		}
 		return true
-	case *plan.Filter, *plan.Sort, *plan.Window:
+	case *plan.Filter:
+		if plan.Has[*plan.Join](n) {
+			return c.hasBadValues(n.Input, x)
+		}
+	case *plan.Sort, *plan.Window: // joins of unknown values may have far more rows than the query
 		in := n.Inputs()[0]
 		isAdded := func(col int) bool { return col >= plan.WidthOf(in) }
-		if plan.Has[*plan.Join](n) && !refersTo(x, isAdded) {
+		if plan.Has[*plan.Join](n) && !refersTo(x, isAdded) && c.possible(n).isUncertain() != never {
 			return c.hasBadValues(in, x)
 		}
 	case *plan.Project:

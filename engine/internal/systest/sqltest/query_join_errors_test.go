@@ -336,6 +336,19 @@ func TestACheckDoesNotListThePossibleRowsOfSortedJoins(t *testing.T) {
 	}
 }
 
+// The LIMIT cuts off 'x', so the subquery certainly has a match for the row with 'bad'.
+func TestABadValueBeyondALimitMakesNoMatchDoubtful(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e, "CREATE TABLE a AS FROM (VALUES (1, '1'), (2, '2'), (3, 'x')) v(id, k)",
+		"CREATE TABLE b AS FROM range(5) r(id)",
+		"CREATE TABLE t AS FROM (VALUES (2, 'bad'), (3, '3')) v(id, s)",
+		"CREATE VIEW g AS SELECT max(k::INT) AS m FROM (SELECT k FROM a JOIN b USING (id) GROUP BY k ORDER BY k LIMIT 2)")
+	Expect(t, e, `
+		FROM (SELECT id, s::INT AS v FROM t) t WHERE NOT EXISTS (FROM g WHERE m = t.id) => 3 3
+		FROM (SELECT id, s::INT AS v FROM t) t ANTI JOIN g ON m = t.id AND v IS NOT NULL OR m = t.id => 3 3`)
+}
+
 // The row with the bad value has no key. If it passed the filter, NOT IN would be true for no row.
 func TestABadRowWithoutAKeyCountsForNotIn(t *testing.T) {
 	t.Parallel()
