@@ -56,7 +56,7 @@ var intentions = []intention{
 		wasKept := !l.isStrict && (l.isTime() || l.typ == "UUID")
 		const violation = "column v of t is NOT NULL"
 		failsLikeCopy := c.addsError(violation) && strings.Contains(c.errorOfCopy, violation)
-		return wasKept && l.toleratesMismatches() && failsLikeCopy
+		return wasKept && l.hasMismatchOption() && failsLikeCopy
 	}},
 	{"names a bad value once", func(l *load, c change) bool {
 		return l.way == byInsert && l.option != "" && c.dropsWarning("the first bad value is in")
@@ -157,8 +157,8 @@ func (l *load) isTime() bool {
 	return slices.Contains([]string{"DATE", "TIME", "TIMESTAMP", "TIMESTAMPTZ", "INTERVAL"}, l.typ)
 }
 
-func (l *load) toleratesMismatches() bool {
-	return slices.Contains([]string{"on_mismatch = 'null'", "on_mismatch = 'skip'", "ignore_errors = true"}, l.option)
+func (l *load) hasMismatchOption() bool {
+	return strings.HasPrefix(l.option, "on_mismatch") || strings.HasPrefix(l.option, "ignore_errors")
 }
 
 func (l *load) isNested() bool {
