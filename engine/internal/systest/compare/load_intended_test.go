@@ -52,8 +52,8 @@ var intentions = []intention{
 		return strings.Contains(l.typ, "INT") && (isKept || c.dropsWarning("not "+l.typ))
 	}},
 	{"stores what COPY stores, and has its warnings", func(_ *load, c change) bool { return c.isLikeCopy }},
-	{"a time or UUID that stayed text may become NULL, and violate NOT NULL", func(l *load, c change) bool {
-		wasKept := !l.isStrict && (l.isTime() || l.typ == "UUID")
+	{"an invalid value that stayed text may become NULL, and violate NOT NULL", func(l *load, c change) bool {
+		wasKept := !l.isStrict && (l.isTime() || slices.Contains([]string{"UUID", "JSON"}, l.typ))
 		const violation = "column v of t is NOT NULL"
 		failsLikeCopy := c.addsError(violation) && strings.Contains(c.errorOfCopy, violation)
 		return wasKept && l.hasMismatchOption() && failsLikeCopy
