@@ -88,7 +88,7 @@ func (r *region) failingKeys(cond, written plan.Expr, n plan.Node, in flattened,
 			continue
 		}
 		input, within := n, in.all
-		if j, ok := n.(*plan.Join); ok && isPlainInner(j) && j.On == nil {
+		if j, ok := n.(*plan.Join); ok && isCrossJoin(j) {
 			width := plan.WidthOf(j.Left)
 			if _, isKey := plan.JoinKeyOf(written, width); isKey {
 				input, within = j.Left, in.left

@@ -2,11 +2,13 @@ package optimize
 
 import (
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
 // dropUnreadJoins removes the outer and mark joins of whose other side nothing is read, if they
-// keep each row once or if repeated rows do not count. The columns of that side become NULLs.
+// keep each row once or if repeated rows do not count. In the latter case, an unread side of a
+// cross join keeps only one row. The columns of that side become NULLs.
 func (s *estimator) dropUnreadJoins(n plan.Node) plan.Node {
 	if !plan.Has[*plan.Join](n) {
 		return n
@@ -102,7 +104,25 @@ func (s *estimator) dropUnreadJoin(n *plan.Join, read columnSet, countsRepeats b
 	if !isMovableJoin(n) {
 		left, right = true, true
 	}
-	return n.WithInputs([]plan.Node{s.dropUnread(n.Left, both[:width], left), s.dropUnread(n.Right, both[width:], right)})
+	ins := []plan.Node{s.dropUnread(n.Left, both[:width], left), s.dropUnread(n.Right, both[width:], right)}
+	if isCrossJoin(n) && !countsRepeats {
+		for i, used := range []columnSet{both[:width], both[width:]} {
+			if used.isEmpty() && plan.MaxRows(ins[i]) > 1 {
+				ins[i] = oneRowIfAny(ins[i])
+			}
+		}
+	}
+	return n.WithInputs(ins)
+}
+
+func isCrossJoin(n *plan.Join) bool { return isPlainInner(n) && n.On == nil }
+
+// oneRowIfAny returns a row with NULL for each column of n, or no row if n has none. A Limit would
+// keep rules from running the plan twice.
+func oneRowIfAny(n plan.Node) plan.Node {
+	count := &plan.Aggregate{Input: n, Aggs: []plan.Agg{{Func: aggregate.Count, T: column.Int}}, Names: []string{"rows"}}
+	hasRows := plan.Operator(">", plan.ColumnsOf(count)[0], plan.IntConst(0))
+	return &plan.Project{Input: &plan.Filter{Input: count, Cond: hasRows}, Exprs: nulls(n), Names: plan.NamesOf(n)}
 }
 
 // withNulls returns in with NULLs for the further columns of n.

@@ -23,7 +23,7 @@ func Shared(n plan.Node, costly bool, skip []plan.Node) (part plan.Node, why Rea
 	s.visit(n)
 	for _, part := range s.order {
 		u := s.uses[part]
-		if u.correlated || u.readers == 1 || slices.Contains(skip, part) {
+		if u.runsForEachReader() || u.readers == 1 || slices.Contains(skip, part) {
 			continue
 		}
 		savesTime := u.costly || u.recursive && !mayStopEarly(n, part, false)
@@ -74,7 +74,12 @@ type use struct {
 	nondeterministic, costly bool
 	callsGo                  bool
 	recursive                bool // the plan has a recursion that takes longer than storing its rows
+	isCrossJoin              bool
 }
+
+// runsForEachReader reports whether the operator cannot run first, or should not. The readers of a
+// cross join may have conditions for it, or need only one side.
+func (u *use) runsForEachReader() bool { return u.correlated || u.isCrossJoin }
 
 type sharing struct {
 	uses  map[plan.Node]*use
@@ -84,16 +89,18 @@ type sharing struct {
 func (s *sharing) visit(n plan.Node) *use {
 	u := s.uses[n]
 	if u != nil {
-		if u.readers++; u.correlated && u.readers == 2 { // n cannot run first, so its inputs run again
+		if u.readers++; u.runsForEachReader() && u.readers == 2 { // so its inputs run again
 			s.below(n, u)
 		}
 		return u
 	}
 	u = &use{readers: 1, nondeterministic: nondeterministic(n), callsGo: callsGo(n)}
 	s.below(n, u)
-	switch n.(type) {
-	case *plan.Aggregate, *plan.Window, *plan.Join:
+	switch n := n.(type) {
+	case *plan.Aggregate, *plan.Window:
 		u.costly = true
+	case *plan.Join:
+		u.costly, u.isCrossJoin = true, isCrossJoin(n)
 	case *plan.Working:
 		u.correlated = true
 	case *plan.Recursion: // a recursion may need the LIMIT of its reader to end, so is not costly

@@ -240,6 +240,33 @@ func TestRowsAreGroupedByAComputedKeyBeforeTheyMultiply(t *testing.T) {
 	}
 }
 
+// The subquery can fail, so it reads only the answers to fields of the outer rows. These rows are
+// the cross product with store, since the subquery is the condition of that join.
+func TestTheOuterRowsOfASubqueryNeedNoCrossProduct(t *testing.T) {
+	t.Parallel()
+	const answers = 2000
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e, "CREATE TABLE field AS SELECT i AS id, i < 9 AS is_number FROM range(10) r(i)",
+		fmt.Sprintf(`CREATE TABLE answer AS
+			SELECT i %% 10 AS field, IF(i %% 10 < 9, (i %% 50)::TEXT, 'blue') AS value FROM range(%d) r(i)`, answers),
+		"CREATE TABLE store AS SELECT i AS id FROM range(300) r(i)")
+	const greatest = "(SELECT max(value::INTEGER) FROM answer WHERE field = f.id)"
+	for from, want := range map[string]int64{
+		"answer a JOIN field f ON f.id = a.field AND is_number JOIN store s ON s.id = " + greatest:       1800,
+		"answer a, field f, store s WHERE f.id = a.field AND is_number AND s.id = " + greatest:           1800,
+		"store s, answer a, field f WHERE f.id = a.field AND is_number AND s.id = " + greatest:           1800,
+		"answer a JOIN field f ON f.id = a.field JOIN (FROM store WHERE id < 0) s ON s.id = " + greatest: 0,
+	} {
+		query := "SELECT count(*) FROM " + from
+		if got := RowsOf(t, e, query)[0][0].Int; got != want {
+			t.Errorf("%s: got %d, want %d", query, got, want)
+		}
+		if most := largestStep(t, e, query); most > answers {
+			t.Errorf("a step has %d rows:\n%s", most, Text(t, e, "EXPLAIN ANALYZE "+query, false))
+		}
+	}
+}
+
 // The subquery fails for field 7, and the one without MAX also for the several rows of field 8.
 func TestASubqueryUnderSeveralConditionsIsJoinedOnce(t *testing.T) {
 	t.Parallel()
