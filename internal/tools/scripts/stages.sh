@@ -43,12 +43,14 @@ long() {
 	together long_queue long_queue
 }
 
+# compare has new inputs each time, so it is the most likely to fail. It must not run beside upgrade,
+# which builds the same releases.
 long_timed() {
+	stage compare
 	stage chaos WITHIN="${WITHIN:-30s}"
 	stage crowd
 	stage history
 	stage upgrade
-	stage compare # not beside upgrade, which builds the same releases
 	stage s3
 }
 
