@@ -7,18 +7,26 @@ import (
 )
 
 // dropUnreadJoins removes the outer and mark joins of whose other side nothing is read, if they
-// keep each row once or if repeated rows do not count. In the latter case, an unread side of a
-// cross join keeps only one row. The columns of that side become NULLs.
+// keep each row once or if repeated rows do not count. The columns of that side become NULLs.
 func (s *estimator) dropUnreadJoins(n plan.Node) plan.Node {
 	if !plan.Has[*plan.Join](n) {
 		return n
 	}
-	return s.dropUnread(n, allColumns(plan.WidthOf(n)), true)
+	return unreadJoins{estimator: s}.dropUnread(n, allColumns(plan.WidthOf(n)), true)
+}
+
+// unreadJoins is the state of dropUnreadJoins at an operator.
+type unreadJoins struct {
+	*estimator
+	// isSearched is set in the right side of a join that is not inner. An unread side of a cross join
+	// there keeps one row if repeats do not count. Below the aggregates of the query itself,
+	// aggregateEagerly does that, and keeps the estimate for the warning of a missing condition.
+	isSearched bool
 }
 
 // dropUnread is dropUnreadJoins if only some columns of n are read. countsRepeats says that it
 // matters how often a row occurs.
-func (s *estimator) dropUnread(n plan.Node, read columnSet, countsRepeats bool) plan.Node {
+func (s unreadJoins) dropUnread(n plan.Node, read columnSet, countsRepeats bool) plan.Node {
 	if j, ok := n.(*plan.Join); ok {
 		return s.dropUnreadJoin(j, read, countsRepeats)
 	}
@@ -80,7 +88,7 @@ func passesRepeats(n plan.Node) bool {
 	return false
 }
 
-func (s *estimator) dropUnreadJoin(n *plan.Join, read columnSet, countsRepeats bool) plan.Node {
+func (s unreadJoins) dropUnreadJoin(n *plan.Join, read columnSet, countsRepeats bool) plan.Node {
 	width := plan.WidthOf(n.Left)
 	if !plan.OwnSideEffects(n) {
 		dropsLeft := n.KeepRight && !n.KeepLeft && !countsRepeats
@@ -104,8 +112,9 @@ func (s *estimator) dropUnreadJoin(n *plan.Join, read columnSet, countsRepeats b
 	if !isMovableJoin(n) {
 		left, right = true, true
 	}
-	ins := []plan.Node{s.dropUnread(n.Left, both[:width], left), s.dropUnread(n.Right, both[width:], right)}
-	if isCrossJoin(n) && !countsRepeats {
+	inRight := unreadJoins{s.estimator, s.isSearched || n.Kind != plan.Inner}
+	ins := []plan.Node{s.dropUnread(n.Left, both[:width], left), inRight.dropUnread(n.Right, both[width:], right)}
+	if s.isSearched && isCrossJoin(n) && !countsRepeats {
 		for i, used := range []columnSet{both[:width], both[width:]} {
 			if used.isEmpty() && plan.MaxRows(ins[i]) > 1 {
 				ins[i] = oneRowIfAny(ins[i])

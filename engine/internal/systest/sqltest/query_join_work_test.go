@@ -249,10 +249,12 @@ func TestTheOuterRowsOfASubqueryNeedNoCrossProduct(t *testing.T) {
 	RunAll(t, e, "CREATE TABLE field AS SELECT i AS id, i < 9 AS is_number FROM range(10) r(i)",
 		fmt.Sprintf(`CREATE TABLE answer AS
 			SELECT i %% 10 AS field, IF(i %% 10 < 9, (i %% 50)::TEXT, 'blue') AS value FROM range(%d) r(i)`, answers),
-		"CREATE TABLE store AS SELECT i AS id FROM range(300) r(i)")
+		"CREATE TABLE store AS SELECT i AS id FROM range(300) r(i)",
+		"CREATE VIEW ranked AS SELECT field, rank() OVER (ORDER BY value) AS place FROM answer")
 	const greatest = "(SELECT max(value::INTEGER) FROM answer WHERE field = f.id)"
 	for from, want := range map[string]int64{
 		"answer a JOIN field f ON f.id = a.field AND is_number JOIN store s ON s.id = " + greatest:       1800,
+		"ranked a JOIN field f ON f.id = a.field AND is_number JOIN store s ON s.id = " + greatest:       1800,
 		"answer a, field f, store s WHERE f.id = a.field AND is_number AND s.id = " + greatest:           1800,
 		"store s, answer a, field f WHERE f.id = a.field AND is_number AND s.id = " + greatest:           1800,
 		"answer a JOIN field f ON f.id = a.field JOIN (FROM store WHERE id < 0) s ON s.id = " + greatest: 0,
@@ -264,6 +266,15 @@ func TestTheOuterRowsOfASubqueryNeedNoCrossProduct(t *testing.T) {
 		if most := largestStep(t, e, query); most > answers {
 			t.Errorf("a step has %d rows:\n%s", most, Text(t, e, "EXPLAIN ANALYZE "+query, false))
 		}
+	}
+}
+
+func TestACrossJoinWarnsThoughASideIsNotRead(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	got := Text(t, e, "SELECT max(x) FROM range(200000) a(x), range(200000) b(y)", false)
+	if !strings.Contains(got, "199999") || !strings.Contains(got, "is an ON missing?") {
+		t.Error(got)
 	}
 }
 
