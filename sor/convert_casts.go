@@ -66,11 +66,17 @@ func (w *worker) castText(text []byte, quoted bool) string {
 	return borrow(trimBlanks(text))
 }
 
+// fieldBounds returns where a field of the vector starts and ends, with its quotes.
+func (w *worker) fieldBounds(j, row int) (s, e uint32) {
+	v := &w.scanner.vector
+	place := v.column(j)[row*2*v.stride:]
+	return place[0] + 2, place[1]
+}
+
 // field returns a field of the vector without its quotes.
 func (w *worker) field(j, row int) (text []byte, quoted bool) {
 	v := &w.scanner.vector
-	place := v.column(j)[row*2*v.stride:]
-	s, e := place[0]+2, place[1]
+	s, e := w.fieldBounds(j, row)
 	if s < e && v.buf[s] == '"' && v.quoted(s, e) {
 		return v.buf[s+1 : e-1], true
 	}
@@ -107,9 +113,8 @@ func (w *worker) castQueued(j int, set func(row int, v column.Value)) {
 // the field with its quotes. A BOOL column has few texts, such as yes and no, and a cast is slow.
 func (w *worker) rememberBool(j, row int, value bool) {
 	const maxTexts, maxBytes = 32, 16
-	v := &w.scanner.vector
-	place := v.column(j)[row*2*v.stride:]
-	field := v.buf[place[0]+2 : place[1]]
+	s, e := w.fieldBounds(j, row)
+	field := w.scanner.vector.buf[s:e]
 	if len(w.castBools[j]) == maxTexts || len(field) > maxBytes {
 		return
 	}

@@ -498,7 +498,7 @@ func (ph *phases) assemble(place func(*plan.Aggregate) plan.Node) *plan.Aggregat
 		}
 		ins[i] = place(s.first)
 		if s.first.Keys == nil { // no rows must give no group
-			ins[i] = &plan.Filter{Input: ins[i], Cond: plan.Operator(">", plan.ColumnsOf(s.first)[0], plan.IntConst(0))}
+			ins[i] = whereCounted(ins[i], s.first)
 		}
 	}
 	in := plan.MapExprs(ph.join, ph.moved).WithInputs(ins)
@@ -506,6 +506,12 @@ func (ph *phases) assemble(place func(*plan.Aggregate) plan.Node) *plan.Aggregat
 		in = &plan.Filter{Input: in, Cond: ph.moved(ph.filter)}
 	}
 	return plan.MapExprs(ph.second, ph.moved).WithInputs([]plan.Node{in}).(*plan.Aggregate)
+}
+
+// whereCounted returns n, a plan for a, without its row if a has counted none. a has no keys, and
+// its first aggregate is COUNT(*).
+func whereCounted(n plan.Node, a *plan.Aggregate) plan.Node {
+	return &plan.Filter{Input: n, Cond: plan.Operator(">", plan.ColumnsOf(a)[0], plan.IntConst(0))}
 }
 
 // count returns the column with the rows of a group of s. It is the first after the keys.

@@ -262,13 +262,10 @@ func (s *estimator) operandCombinations(n plan.Node, keys []plan.Expr) float64 {
 	if !slices.ContainsFunc(keys, isComputed) || slices.ContainsFunc(keys, plan.Volatile) {
 		return math.Inf(1)
 	}
-	used := columnsAmong(n)
-	used.addUsed(keys...)
+	columns := plan.ColumnsOf(n)
 	var operands []plan.Expr
-	for i, c := range plan.ColumnsOf(n) {
-		if used[i] {
-			operands = append(operands, c)
-		}
+	for _, i := range plan.ColumnsIn(keys...) {
+		operands = append(operands, columns[i])
 	}
 	return s.combinations(n, operands)
 }

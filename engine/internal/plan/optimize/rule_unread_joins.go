@@ -130,8 +130,7 @@ func isCrossJoin(n *plan.Join) bool { return isPlainInner(n) && n.On == nil }
 // keep rules from running the plan twice.
 func oneRowIfAny(n plan.Node) plan.Node {
 	count := &plan.Aggregate{Input: n, Aggs: []plan.Agg{{Func: aggregate.Count, T: column.Int}}, Names: []string{"rows"}}
-	hasRows := plan.Operator(">", plan.ColumnsOf(count)[0], plan.IntConst(0))
-	return &plan.Project{Input: &plan.Filter{Input: count, Cond: hasRows}, Exprs: nulls(n), Names: plan.NamesOf(n)}
+	return &plan.Project{Input: whereCounted(count, count), Exprs: nulls(n), Names: plan.NamesOf(n)}
 }
 
 // withNulls returns in with NULLs for the further columns of n.
