@@ -88,6 +88,10 @@ var intentions = []intention{
 	{"a part of a nested value that is rounded", func(l *load, c change) bool {
 		return l.isNested() && (c.addsWarning("part that is rounded or cut") || c.addsWarning("has rounded or cut a part"))
 	}},
+	{"a DOUBLE too long for its DECIMAL", func(l *load, c change) bool {
+		isDecimal := strings.HasPrefix(l.typ, "DECIMAL")
+		return l.stored == "DOUBLE" && isDecimal && c.addsWarning("kept with the digits of a DOUBLE")
+	}},
 	{"an invalid TIME such as `25:10:00`", func(l *load, c change) bool {
 		isNew := l.text == "25:10:00" || l.way == byCreate
 		return l.typ == "TIME" && isNew && (c.addsWarning("stays as it is") || c.addsWarning("stay as they are"))
