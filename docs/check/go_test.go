@@ -1,16 +1,21 @@
 package check
 
 import (
+	"flag"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"go.uber.org/goleak"
+
+	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
 // TestMain runs the tests in the folder of the pages.
 func TestMain(m *testing.M) {
+	flag.Parse()
+	proctest.DisableCaching() // the cache would look for the pages in the folder of this package
 	if err := os.Chdir(".."); err != nil {
 		panic(err)
 	}

@@ -14,6 +14,7 @@ import (
 func TestNodesAreMeasuredInPieces(t *testing.T) {
 	o := tiny(t, "")
 	o.eau2sh, o.rows, o.nodes = filepath.Join(t.TempDir(), "eau2sh"), 2000, 2
+	proctest.DisableCaching()
 	build := proctest.Command(t, "go", "build", "-o", o.eau2sh, "./cmd/eau2sh")
 	build.Dir = filepath.Join("..", "..", "..")
 	build.Env = append(build.Environ(), "CGO_ENABLED=0") // as in `make build`, whose packages it shares

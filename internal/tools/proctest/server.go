@@ -1,28 +1,13 @@
 package proctest
 
 import (
-	"fmt"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 )
-
-// Build builds the program of an import path in a directory, with further flags of go build, and
-// returns its file.
-func Build(dir, importPath string, flags ...string) (string, error) {
-	program := filepath.Join(dir, filepath.Base(importPath))
-	args := slices.Concat([]string{"build"}, flags, []string{"-o", program, importPath})
-	out, err := exec.Command("go", args...).CombinedOutput()
-	if err != nil {
-		return "", fmt.Errorf("build %s: %w\n%s", importPath, err, out)
-	}
-	return program, nil
-}
 
 // Server is a command that a test starts, kills and starts again. Only one goroutine at a time may
 // use it while it is started.

@@ -48,6 +48,7 @@ const quiet = "nothing is wrong"
 
 func TestMain(m *testing.M) {
 	flag.Parse()
+	proctest.DisableCaching() // also in the child process, which does not build
 	if testing.Short() || os.Getenv(folder) != "" {
 		os.Exit(m.Run())
 	}

@@ -52,6 +52,7 @@ const builtProgram = "EAU2_HISTORY_PROGRAM"
 
 func TestMain(m *testing.M) {
 	flag.Parse()
+	proctest.DisableCaching() // also in the child process, which does not build
 	if proctest.InWorld() || testing.Short() && *faultNames == "" {
 		os.Exit(m.Run())
 	}
