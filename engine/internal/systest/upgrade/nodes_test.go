@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -30,8 +31,19 @@ func newNode(t *testing.T, name, seed string) *node {
 
 // wantRefusal checks that a program ends with some advice, because its protocol does not fit.
 func (n *node) wantRefusal(t *testing.T, program, advice string) {
-	if n.TryServe(t, program) || !strings.Contains(strings.Join(n.Logged("do not work together"), "\n"), advice) {
-		t.Fatalf("node %s with %s is not told %q", n.Name, program, advice)
+	if n.TryServe(t, program) {
+		t.Fatalf("node %s starts with %s", n.Name, program)
+	}
+	n.wantAdvice(t, advice)
+}
+
+// wantAdvice waits for the end of a node whose protocol does not fit, and checks its error.
+func (n *node) wantAdvice(t *testing.T, advice string) {
+	proctest.Await(t, "the end of "+n.Name, n.HasEnded)
+	lines := n.Logged("do not work together")
+	told := func(line string) bool { return strings.HasPrefix(line, "error: ") && strings.Contains(line, advice) }
+	if !slices.ContainsFunc(lines, told) {
+		t.Fatalf("node %s with %s is not told %q", n.Name, n.Args[0], advice)
 	}
 }
 

@@ -137,8 +137,14 @@ func (u *upgrade) upgradeAllStopped() {
 	a.Serve(t, u.current)
 	a.run(t, "CREATE TABLE meanwhile (n SMALLINT, u UUID); INSERT INTO meanwhile VALUES (7, NULL)")
 	u.expect("SELECT n FROM meanwhile", "7")
-	b.wantRefusal(t, u.old, "or stop all nodes")
-	a.Stop(t) // a has started alone, and ends by itself if it was the one to ask
+	// a has started alone, and still asks for the others. If it asks first, it is the one to end.
+	refused := b
+	if b.TryServe(t, u.old) {
+		refused = a
+	}
+	refused.wantAdvice(t, "or stop all nodes")
+	a.Stop(t)
+	b.Stop(t)
 	a.Serve(t, u.current)
 	for _, n := range []*node{b, c} {
 		u.writers.awaitProgress(t)
