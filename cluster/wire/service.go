@@ -220,15 +220,20 @@ func (s *Server) put(ctx context.Context, name string, request []byte, next func
 	return send(putReply(reply))
 }
 
-// next reads the next frame of a put.
+// next reads the next frame of a put. The context of the stream ends a moment before ctx, which is
+// derived from it, so a read may fail for that reason while ctx is still live.
 func (s *service) next(ctx context.Context, stream grpc.ServerStream, f *frame) error {
 	err := stream.RecvMsg(f)
-	switch {
+	switch code := status.Code(err); {
 	case err == nil || err == io.EOF:
 		return err
 	case ctx.Err() != nil:
 		return ctx.Err()
-	case status.Code(err) == codes.ResourceExhausted:
+	case code == codes.Canceled:
+		return context.Canceled
+	case code == codes.DeadlineExceeded:
+		return context.DeadlineExceeded
+	case code == codes.ResourceExhausted:
 		return fmt.Errorf("%w: %w", ErrTooLarge, err)
 	}
 	return err

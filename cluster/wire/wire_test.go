@@ -14,6 +14,8 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/status"
 
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
@@ -219,6 +221,23 @@ func TestAbortedPutCancelsTheHandler(t *testing.T) {
 	p.Abort()
 	if err := <-ended; !errors.Is(err, context.Canceled) {
 		t.Errorf("the handler saw %v", err)
+	}
+}
+
+// failedStream is a stream whose reads fail.
+type failedStream struct {
+	grpc.ServerStream
+	err error
+}
+
+func (s failedStream) RecvMsg(any) error { return s.err }
+
+func TestPutEndsWithAContextErrorBeforeTheHandlerIsCancelled(t *testing.T) {
+	for _, want := range []error{context.Canceled, context.DeadlineExceeded} {
+		stream := failedStream{err: status.FromContextError(want).Err()}
+		if err := new(service).next(t.Context(), stream, new(frame)); !errors.Is(err, want) {
+			t.Errorf("got %v, want %v", err, want)
+		}
 	}
 }
 
