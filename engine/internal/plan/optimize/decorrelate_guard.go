@@ -155,7 +155,16 @@ func (o *outer) failsForOthers(n, pulledUp plan.Node, s *plan.Subquery) bool {
 	if !isSmall || isRandom || plan.AnyNode(n, repeatsRows) {
 		return false
 	}
-	return !o.options.provesNoError(pulledUp, o.work)
+	return !o.options.provesNoError(failingPart(pulledUp), o.work)
+}
+
+// failingPart returns n without the operators at its top that cannot fail, as far as these keep it
+// from being repeatable. The window that ORDER BY … LIMIT has become is one, if it follows a join.
+func failingPart(n plan.Node) plan.Node {
+	for len(n.Inputs()) == 1 && !slices.ContainsFunc(plan.Exprs(n), canFail) && !repeatable(n) {
+		n = n.Inputs()[0]
+	}
+	return n
 }
 
 // work estimates the rows that a second run of the outer query would handle.

@@ -334,6 +334,29 @@ func TestASubqueryUnderSeveralConditionsIsJoinedOnce(t *testing.T) {
 	}
 }
 
+func TestFirstRowOfAJoinWithGoodValuesReadsTheOuterRowsOnce(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e, "CREATE TABLE person AS SELECT i AS id FROM range(10) r(i)",
+		"CREATE TABLE kind AS SELECT i AS id FROM range(3) r(i)",
+		"CREATE TABLE good AS SELECT i AS id, i % 20 AS person, i % 3 AS kind, i::VARCHAR AS value FROM range(60) r(i)",
+		"CREATE TABLE bad AS SELECT * REPLACE (IF(person = 15, 'blue', value) AS value) FROM good")
+	const first = "FROM $answers a JOIN kind k ON k.id = a.kind WHERE a.person = p.id AND "
+	for _, rest := range []string{
+		"a.value::INTEGER < 40 ORDER BY a.id DESC LIMIT 1",
+		"a.id < 40 ORDER BY a.value::INTEGER + 0 DESC, a.id LIMIT 1",
+		"a.value::INTEGER >= 0 ORDER BY a.id DESC LIMIT 1 OFFSET 1",
+	} {
+		query := "SELECT sum((SELECT a.id " + first + rest + ")) FROM person p"
+		good, bad := strings.ReplaceAll(query, "$answers", "good"), strings.ReplaceAll(query, "$answers", "bad")
+		Expect(t, e, good+" => 245")
+		Expect(t, e, bad+" => 245")
+		if shown := Text(t, e, "EXPLAIN "+good, false); strings.Count(shown, "Scan person") != 1 {
+			t.Errorf("%s:\n%s", good, shown)
+		}
+	}
+}
+
 func TestMoreTablesThanARegionHoldsNeedNoCrossJoin(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{})
