@@ -51,6 +51,10 @@ var intentions = []intention{
 		isKept := wasNull && strings.HasPrefix(c.now, "102, "+l.text+",")
 		return strings.Contains(l.typ, "INT") && (isKept || c.dropsWarning("not "+l.typ))
 	}},
+	{"A rounded one gets a warning", func(l *load, c change) bool {
+		isQuoted := l.format == "sor" && l.files[0].quotesAll
+		return isQuoted && l.typ == "FLOAT" && c.addsWarning(strconv.Quote(l.text)+" rounded")
+	}},
 	{"stores what COPY stores, and has its warnings", func(_ *load, c change) bool { return c.isLikeCopy }},
 	{"an invalid value that stayed text may become NULL, and violate NOT NULL", func(l *load, c change) bool {
 		wasKept := !l.isStrict && (l.isTime() || slices.Contains([]string{"UUID", "JSON"}, l.typ))
